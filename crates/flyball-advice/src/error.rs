@@ -1,6 +1,8 @@
-//! Why a study or a full search can't begin.
+//! Why advice or a full search can't begin.
 
+use flyball_api::InputError;
 use flyball_scenario::scenario::BuildError;
+use flyball_text::words::harmless;
 use thiserror::Error;
 
 /// Why an autoscaler can't be tuned.
@@ -55,4 +57,23 @@ pub enum TuneError {
     /// The points were found for another scenario.
     #[error("the result of the search is from another scenario, or from a search with other flags")]
     OtherPoints,
+}
+
+/// Why a case can't be built.
+#[derive(Debug, Error)]
+pub enum CaseError {
+    /// The autoscaler can't be tuned.
+    #[error(transparent)]
+    Tune(#[from] TuneError),
+    /// The given capacity does not fit the workload.
+    #[error(transparent)]
+    Capacity(#[from] InputError),
+    /// A container lacks the request that a utilization target needs.
+    #[error("container {} has no {resource} request, so the utilization can't be computed: add the request to the manifest, also if the cluster would add a default", harmless(.container))]
+    MissingRequest {
+        /// The name of the container.
+        container: String,
+        /// `cpu` or `memory`.
+        resource: String,
+    },
 }

@@ -8,12 +8,13 @@ use flyball_api::autoscaling::v2::{
     HorizontalPodAutoscalerSpec, HpaScalingPolicy, HpaScalingRules, MetricSpec, MetricTarget,
 };
 use flyball_api::quantity::Quantity;
+use flyball_sim::number::float;
 use flyball_sim::world::Autoscaler;
 use serde::Deserialize as _;
 use serde_json::Value;
 
 use super::ceiling::Ceiling;
-use crate::study::Fields;
+use crate::Fields;
 
 /// The number of knobs.
 pub(super) const KNOBS: usize = 10 + MORE_TARGETS;
@@ -142,6 +143,11 @@ impl Knob {
         }
     }
 
+    /// The number that this field has with these settings.
+    pub(super) fn amount_in(&self, set: &Fields) -> f64 {
+        amount(set.get(&self.field).unwrap_or(&self.today))
+    }
+
     /// Whether it is a target in percent of the request.
     pub(super) fn is_utilization(&self) -> bool {
         self.field.ends_with("averageUtilization")
@@ -203,4 +209,10 @@ fn target(metric: &mut MetricSpec) -> Option<(&'static str, &mut MetricTarget)> 
 /// Parses a quantity, which may be a string or a number.
 fn quantity(value: &Value) -> Option<Quantity> {
     Quantity::deserialize(value).ok()
+}
+
+/// A number or a quantity as a number.
+pub(super) fn amount(value: &Value) -> f64 {
+    let quantity = Quantity::deserialize(value);
+    quantity.map_or(0.0, |quantity| float(quantity.milli_value()) / 1000.0)
 }

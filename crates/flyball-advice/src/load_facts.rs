@@ -15,7 +15,7 @@ use flyball_sim::figures::yardstick::Yardstick;
 use flyball_sim::recorded_pods::RecordedPods;
 use flyball_sim::world::World;
 
-use crate::study::start::Start;
+use crate::Start;
 
 /// By default, the loads are assumed, and nothing is known.
 #[derive(Clone, Debug, Default)]

@@ -2,6 +2,7 @@
 
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
 use flyball_api::keda::HPA_PREFIX;
+use flyball_manifest::keda::{SCALED_OBJECT, ScaledObject};
 use flyball_scenario::scenario::Scenario;
 use flyball_sim::world::{Autoscaler, World};
 use serde_json::Value;
@@ -75,8 +76,23 @@ fn names(world: &World) -> Vec<String> {
     }
 }
 
+/// The index of the workload with this autoscaler in a scenario's document.
+pub fn workload_of(document: &Value, hpa: &HorizontalPodAutoscaler) -> Option<usize> {
+    let is_tuned = |manifest: &Value| {
+        if manifest["kind"] == SCALED_OBJECT {
+            is_manifest_of(&ScaledObject::read(manifest).unpaused, hpa)
+        } else {
+            is_manifest_of(manifest, hpa)
+        }
+    };
+    let workloads = document["workloads"].as_array()?;
+    workloads
+        .iter()
+        .position(|workload| is_tuned(&workload["hpa"]))
+}
+
 /// Whether a manifest has the namespace and the name of this autoscaler.
-pub fn is_manifest_of(manifest: &Value, hpa: &HorizontalPodAutoscaler) -> bool {
+pub(crate) fn is_manifest_of(manifest: &Value, hpa: &HorizontalPodAutoscaler) -> bool {
     let namespace = manifest["metadata"]["namespace"]
         .as_str()
         .unwrap_or_default();

@@ -1,7 +1,8 @@
 //! The advice of a report with the live objects that it is for, so that it can be written into their sources.
 
-use flyball_advice::study::Fields;
-use flyball_advice::study::sizes::Sizes;
+use flyball_advice::Fields;
+use flyball_advice::advice::sizes::Sizes;
+use flyball_advice::text::not_checked_sentence;
 use flyball_workloads::object::text;
 use serde_json::Value;
 
@@ -53,7 +54,7 @@ impl Report {
         let changes = self
             .rows()
             .iter()
-            .filter(|it| it.outcome == Outcome::Change);
+            .filter(|it| it.outcome() == Outcome::Change);
         let advised = changes.filter_map(|row| {
             let subject = subjects.iter().find(|it| {
                 it.namespace() == row.namespace
@@ -67,10 +68,13 @@ impl Report {
                 title: row.title(),
                 autoscaler,
                 workload,
-                fields: &row.fields,
+                fields: &row.judgement.fields,
                 workload_patch: sizes.and_then(Sizes::workload_patch).unwrap_or_default(),
                 gain: crate::output::gain_of(row).unwrap_or_default(),
-                checks: sizes.map_or_default(|it| it.checks.clone()),
+                checks: sizes.map_or_else(
+                    || Vec::from_iter(not_checked_sentence(&row.judgement.not_checked)),
+                    |sizes| sizes.checks.clone(),
+                ),
                 row,
             })
         });
@@ -80,7 +84,7 @@ impl Report {
     /// The cost of all autoscalers if only these change, and the percentage that this saves.
     pub fn cost_with(&self, changed: &[&Advised<'_>]) -> (Cost, f64) {
         let costs = self.rows().iter().filter_map(|row| {
-            let cost = row.cost?;
+            let cost = row.judgement.cost?;
             let is_changed = changed.iter().any(|it| std::ptr::eq(it.row, row));
             let after = if is_changed { cost.after } else { cost.before };
             Some(Cost { after, ..cost })

@@ -16,6 +16,7 @@ use flyball_cluster::list;
 use flyball_cluster::quota_pods::QuotaPods;
 use flyball_cluster::zones::note_zones;
 use flyball_hpa::shown::status_manager;
+use flyball_manifest::scaled_workload::jvm::config_maps_with_variables;
 use flyball_workloads::load::curve::{UNIT, amount};
 use flyball_workloads::object::{items, text};
 use futures::{StreamExt as _, stream};
@@ -125,7 +126,7 @@ fn slim(item: &Value) -> Value {
     let mut spec = item["spec"].clone();
     if let Some(pod) = spec.pointer_mut("/template/spec") {
         let probes = ["readinessProbe", "startupProbe", "livenessProbe"];
-        let of_sizes = ["image", "command", "args", "env", "ports"];
+        let of_sizes = ["image", "command", "args", "env", "envFrom", "ports"];
         let fields = [
             &["name", "resources", "restartPolicy"][..],
             &probes,
@@ -234,6 +235,28 @@ pub(crate) async fn pods(cluster: &Cluster, subject: &Subject) -> Result<Vec<Val
         pod["kind"] = "Pod".into();
     }
     Ok(pods)
+}
+
+/// The ConfigMaps from which the pods of a workload or of its proposal get variables. A rule names those that can't be read.
+pub(crate) async fn config_maps(cluster: &Cluster, subject: &Subject) -> Vec<Value> {
+    let mut names = config_maps_with_variables(subject.pod());
+    names.extend(
+        subject
+            .proposal
+            .iter()
+            .flat_map(|proposal| config_maps_with_variables(proposal.pod())),
+    );
+
+    let mut found = Vec::new();
+    for name in names {
+        let path = format!(
+            "{}/{}",
+            collection("", "v1", subject.namespace(), "configmaps"),
+            segment(name)
+        );
+        found.extend(cluster.read(&path).await.ok());
+    }
+    found
 }
 
 /// What the schedulable nodes have for pods; `None` if they can't be read.

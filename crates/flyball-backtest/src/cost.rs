@@ -86,13 +86,4 @@ impl Judge<'_> {
             monthly,
         }
     }
-
-    /// That of so many hours of today's pods, without a change.
-    pub(crate) fn unchanged_cost(&self, pod_hours: f64) -> Cost {
-        let today = self.reserved(pod_hours, PodSize::of(&self.past.pod));
-        Cost {
-            before: today,
-            after: today,
-        }
-    }
 }

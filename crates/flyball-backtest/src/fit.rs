@@ -5,11 +5,13 @@ use serde::{Deserialize, Serialize};
 
 use crate::past::Past;
 
-/// Advice needs sizes that agree in this part of the time...
+/// Advice needs sizes that agree in this percentage of the time.
 const AGREEING_MIN: f64 = 90.0;
-/// ...pod-hours that differ by at most this...
+/// Advice needs pod-hours that differ by at most this percentage.
 const POD_HOURS_MAX: f64 = 5.0;
-/// ...and a record of this part of the time. All are percentages.
+/// A replay with up to this percentage of the pod-hours too few can be calibrated.
+const LOW_PERCENT_MAX: f64 = 12.0;
+/// Advice needs a record of this percentage of the time.
 pub(crate) const RECORDED_MIN: f64 = 80.0;
 
 /// How well a replay agrees with the record.
@@ -32,6 +34,11 @@ pub(crate) struct Comparison<'c> {
 }
 
 impl Fit {
+    /// Whether it has a few percent too few pod-hours.
+    pub(crate) fn is_a_little_low(self) -> bool {
+        (-LOW_PERCENT_MAX..0.0).contains(&self.pod_hours_percent)
+    }
+
     pub(crate) fn is_good(&self) -> bool {
         self.agreeing_percent >= AGREEING_MIN
             && self.pod_hours_percent.abs() <= POD_HOURS_MAX
@@ -63,7 +70,8 @@ impl Comparison<'_> {
         }
     }
 
-    /// The step from which each hour agrees, if that is a good part of the time and the time before it does not.
+    /// The step from which each hour agrees, if that is a good part of the time and the replica counts before it don't. A small
+    /// difference in pod-hours is no evidence of an edit.
     pub(crate) fn agrees_from(&self) -> Option<usize> {
         let steps = self.sizes.len();
         let hour = self.past.grid.steps(3600);
@@ -73,7 +81,8 @@ impl Comparison<'_> {
         }
         let is_long = steps - from >= (steps / 10).max(2 * hour);
         let fits_then = is_long && self.part(from, steps).is_good();
-        (fits_then && from > 0 && !self.part(0, from).is_good()).then_some(from)
+        (fits_then && from > 0 && self.part(0, from).agreeing_percent < AGREEING_MIN)
+            .then_some(from)
     }
 }
 

@@ -1,46 +1,36 @@
 //! Makes the row of an autoscaler from its past: first the replay, and only if that agrees with the record, advice or the verdict on
 //! a proposal. It reads nothing.
 
-use flyball_advice::study::backlog::assumed_kind;
-use flyball_advice::study::minimum::warning_on_minimum;
-use flyball_advice::study::queue::QueueSummary;
-use flyball_advice::study::sizes::review::{Review, Side};
-use flyball_advice::study::sizes::service::Service;
-use flyball_advice::study::verdict::Verdict;
-use flyball_advice::study::{Goal, Rule, Study};
-use flyball_api::options::names::SCHEDULE;
-use flyball_api::pod::admitted::{AdmittedPod, ResourceBound};
-use flyball_manifest::change::Change;
-use flyball_scenario::output::text::compare_requested;
-use flyball_sim::figures::capacity::{Basis, Capacity, without_queues};
+mod advice;
+mod notes;
+mod proposal;
+pub(crate) mod replay;
+
+use flyball_advice::case::Case;
+use flyball_advice::case::goal::Goal;
+use flyball_advice::case::record::Record;
+use flyball_api::pod::admitted::AdmittedPod;
+use flyball_manifest::scaled_workload::ScaledWorkload;
+use flyball_sim::figures::capacity::Basis;
 use flyball_sim::figures::cost::PodSize;
 use flyball_sim::figures::usage::{Usage, waits};
-use flyball_sim::queue::assumed_count;
-use flyball_sim::run::Replay;
-use flyball_sim::start::start_at_target;
 use flyball_sim::world::World;
-use flyball_text::screen::duration::duration_in_words;
 
-use crate::cause::{Causes, Reach};
-use crate::chart::Chart;
-use crate::fit::{Comparison, tenths};
-use crate::metric::{Aim, Metric, MetricType};
+use self::replay::Replayed;
+use crate::cost::Cost;
+use crate::metric::{Aim, Metric};
 use crate::model::{self, Model};
-use crate::past::{IDLE_PERCENT, Past, Throttling};
+use crate::past::Past;
 use crate::queue::jobs::Jobs;
-use crate::queue::judge::{misses_wait, refuse_backlog};
-use crate::queue::{Queue, QueueMetrics, judge as queue};
-use crate::read::missing;
-use crate::read::query::{CpuRate, PERIODS, THROTTLED};
-use crate::row::{Figures, Judged, Surge};
+use crate::queue::{Queue, QueueMetrics};
+use crate::read::query::CpuRate;
+use crate::row::{Figures, Judgement};
 use crate::subject::Subject;
 use crate::{Options, Outcome, Row};
 
-/// The candidates that each autoscaler gets.
-const QUICK: usize = 9;
 /// The shortest past from which advice is given, in seconds.
 const ADVICE_FROM: i32 = 3600;
-/// The same for a queue whose user has said how long a job may wait.
+/// The shortest past for a queue whose user has said how long a job may wait.
 const ADVICE_WITH_WAIT_FROM: i32 = 600;
 /// A workload is overloaded if it is above its capacity for this percentage of the time, or with this percentage of its load.
 const OVERLOADED: (f64, f64) = (1.0, 0.1);
@@ -48,11 +38,16 @@ const OVERLOADED: (f64, f64) = (1.0, 0.1);
 const FAR_ABOVE_TARGET: f64 = 5.0;
 
 /// Judges one autoscaler.
+#[derive(Clone, Copy)]
 pub(crate) struct Judge<'j> {
     pub subject: &'j Subject,
     pub past: &'j Past,
-    /// What the rules for sizes read; `None` if its workload is not known.
-    pub service: Option<&'j Service>,
+    pub workload: &'j ScaledWorkload,
+    /// The workload with the manifests of the proposal, if there is one.
+    pub proposed_workload: Option<&'j ScaledWorkload>,
+    pub record: &'j Record,
+    /// The error of a query for that record.
+    pub failed_query: Option<&'j str>,
     /// The jobs of its queue, if that has a counter. The error says why they can't be simulated.
     pub jobs: Result<Option<&'j Jobs>, &'j str>,
     pub options: &'j Options,
@@ -68,12 +63,51 @@ pub(crate) enum Effort<'e> {
 
 impl Judge<'_> {
     pub(crate) fn row(&self, effort: &Effort<'_>) -> Row {
-        let mut row = Row::unknown(self.subject, String::new());
-        if let Err(why) = self.fill(&mut row, effort) {
-            row.summary = why;
+        let past_change = self.past_change();
+        let replayed = match self.replay() {
+            Ok(replayed) => replayed,
+            Err(why) => {
+                let outcome = if self.jobs.is_err() {
+                    Outcome::NoAdvice
+                } else {
+                    Outcome::Unknown
+                };
+                return Row {
+                    past_change,
+                    ..Row::without_replay(self.subject, Judgement::new(outcome, why))
+                };
+            }
+        };
+
+        let judgement = match (
+            &replayed.misfit,
+            &self.subject.proposal,
+            self.options.load_factor,
+        ) {
+            // The cause of the misfit says more than a backlog, but the row keeps the way to advice.
+            (Some(why), ..) => Ok(self
+                .without_results(&replayed, Outcome::NoFit, why.clone())
+                .with_backlog(replayed.backlog.as_ref())),
+            (None, Some(proposal), _) => self.judge_proposal(&replayed, proposal),
+            (None, None, Some(factor)) => self.judge_more_load(&replayed, factor),
+            (None, None, None) => self.advise(&replayed, past_change.as_ref(), effort),
+        };
+
+        Row {
+            fit: Some(replayed.fit),
+            smoothed: self.cpu_rate == CpuRate::Smoothed,
+            calibration: replayed.calibration(),
+            startup_seconds: Some(replayed.model.startup()),
+            queue: self.jobs.ok().flatten().map(|jobs| jobs.summary.clone()),
+            failed_query: self.failed_query.map(str::to_owned),
+            past_change,
+            ..Row::without_replay(
+                self.subject,
+                judgement
+                    .unwrap_or_else(|why| self.without_results(&replayed, Outcome::NoAdvice, why))
+                    .with_later_notes(self.notes(&replayed)),
+            )
         }
-        self.add_past_change(&mut row);
-        row
     }
 
     /// The model of today's autoscaler.
@@ -81,7 +115,11 @@ impl Judge<'_> {
         self.model(self.subject, self.past.pod.clone())
     }
 
-    fn model<'m>(&'m self, subject: &'m Subject, pod: AdmittedPod) -> Result<Model<'m>, String> {
+    pub(crate) fn model<'m>(
+        &'m self,
+        subject: &'m Subject,
+        pod: AdmittedPod,
+    ) -> Result<Model<'m>, String> {
         if self.past.places.is_empty() {
             return Err("there is no time in which it had pods and a recorded load".to_owned());
         }
@@ -103,190 +141,39 @@ impl Judge<'_> {
             pod,
             past: self.past,
             options: self.options,
+            load_factor: 1.0,
         })
     }
 
-    /// After an error, the row has what was found until then.
-    fn fill(&self, row: &mut Row, effort: &Effort<'_>) -> Result<(), String> {
-        let past = self.past;
-        if self.jobs.is_err() {
-            row.outcome = Outcome::NoAdvice;
-        }
-
-        let today = self.today()?;
-        let jobs = self.jobs?;
-        let (world, edits) = today.replay()?;
-        let sizes = &past.replicas(&Replay::of(&world, 0, &edits));
-        let reach = Reach::of(&world, past.grid.step);
-
-        let comparison = Comparison { past, sizes };
-        let (fit, is_good) = if jobs.is_some() {
-            let fit = queue::fit(&comparison);
-            (fit, queue::is_good(fit))
-        } else {
-            (comparison.fit(), comparison.fit().is_good())
-        };
-
-        row.fit = Some(fit);
-        row.cost = Some(
-            self.unchanged_cost(past.desired.iter().sum::<f64>() * past.grid.step as f64 / 3600.0),
-        );
-        row.queue = jobs.map(|jobs| jobs.summary.clone());
-        row.smoothed = self.cpu_rate == CpuRate::Smoothed;
-        row.startup_seconds = Some(today.startup());
-        row.notes = self.notes();
-        row.chart = self.options.has_charts.then(|| Chart::of(&today, sizes));
-
-        if !is_good {
-            row.outcome = Outcome::NoFit;
-            // The cause of the misfit says more, but the row keeps the way to advice.
-            let _ = refuse_backlog(row, self.subject, &world);
-
-            let causes = Causes {
-                comparison,
-                reach,
-                metrics: &today.metrics,
-                jobs,
-            };
-            return Err(causes.text());
-        }
-        drop(world);
-
-        row.notes.extend(self.doubts(&today));
-        row.outcome = Outcome::NoAdvice;
-        match (&self.subject.proposal, self.options.load_factor) {
-            (Some(proposal), _) => self.compare(row, &today, proposal),
-            (None, Some(factor)) => self.with_more_load(row, &today, factor),
-            (None, None) => self.advise(row, &today, effort),
-        }
-    }
-
-    fn advise(&self, row: &mut Row, today: &Model<'_>, effort: &Effort<'_>) -> Result<(), String> {
-        let mut world = today.world()?;
-        let study = Study::new(world.clone(), &self.goal(&today.metrics));
-        let study = study.map_err(|why| why.to_string())?;
-        self.set_today(row, study.today());
-
-        // The memory request needs no replay of other settings.
-        let advisable = refuse_backlog(row, self.subject, &world);
-        if let Err(why) = advisable.and_then(|()| self.check_advisable(&today.metrics)) {
-            let mut verdict = study.verdict_of_today();
-            self.size(row, &study, &mut verdict)?;
-            if row.new_sizes().is_none() {
-                return Err(why);
-            }
-            row.searched = true;
-            row.notes
-                .insert(0, sentence(&format!("its settings get no advice: {why}")));
-            return Ok(());
-        }
-
-        // Ten candidates find nothing for a queue, whose fields only work together.
-        let effort = if today.queue.is_some() {
-            &Effort::Full(&|| true)
-        } else {
-            effort
-        };
-        let mut verdict = match effort {
-            Effort::Quick => study.search(QUICK, &mut |_| true),
-            Effort::Full(go_on) => {
-                row.searched = true;
-                study.search(study.usual_candidates(), &mut |_| {
-                    row.searched = go_on();
-                    row.searched
-                })
-            }
-        };
-        self.size(row, &study, &mut verdict)?;
-        explain(row, &verdict);
-
-        if let Some(chart) = row
-            .chart
-            .as_mut()
-            .filter(|_| row.outcome == Outcome::Change)
-        {
-            world.autoscalers[0] = world.autoscalers[0].with(study.with(&row.fields));
-            if let Some((sizes, service)) = verdict.new_sizes().zip(self.service) {
-                service.resize(&mut world, sizes);
-            }
-            chart.add_changed(today, &Replay::of(&world, 0, &[]));
-        }
-
-        if row.outcome != Outcome::Change {
-            row.outcome = Outcome::Keep;
-            let kills = QueueSummary::of_verdict(&verdict).and_then(QueueSummary::kills);
-            let by_hand = row.sizes().and_then(|it| it.by_hand.clone());
-            row.summary = kills
-                .or(by_hand)
-                .unwrap_or_else(|| "keep the settings".to_owned());
-        }
-        if verdict.set.is_empty() {
-            return Ok(());
-        }
-
-        let change = Change::in_cluster(&self.subject.manifest, &verdict.set)?;
-        match change.obstacle() {
-            Some(obstacle) if row.notes.contains(&obstacle) => {}
-            Some(obstacle) => row.notes.push(obstacle),
-            None => row.patch = Some(change.named_patch(&row.namespace)),
-        }
-
-        row.judged = today.queue.is_none().then(|| Judged {
-            today: self.figures(&verdict.judged.today),
-            changed: self.figures(&verdict.judged.advised),
-            on: verdict.judged.on.clone(),
-        });
-        Ok(())
-    }
-
-    /// Adds the sizes to the verdict. If anything changes, the row gets the whole result.
-    fn size(&self, row: &mut Row, study: &Study, verdict: &mut Verdict) -> Result<(), String> {
-        if let Some(service) = self.service {
-            study.size(verdict, service);
-        }
-        row.sizes.clone_from(&verdict.sizes);
-        row.fields.clone_from(&verdict.set);
-
-        let mut parts = Vec::new();
-        if !verdict.set.is_empty() {
-            parts.push(verdict.brief());
-            row.gain = tenths(verdict.gain * verdict.today.pod_hours());
-            self.set_changed(row, &verdict.advised, PodSize::of(&self.past.pod));
-        }
-
-        if let Some(sizes) = verdict.new_sizes() {
-            parts.push(sizes.brief());
-            row.fields.extend(sizes.fields());
-            self.set_changed(row, &sizes.usage, sizes.pod);
-            self.add_patches(row, sizes)?;
-
-            let of_sizes = verdict.advised.pod_hours() - sizes.after.weighted_pod_hours;
-            row.gain = tenths(row.gain + of_sizes.max(0.0));
-        }
-
-        if !parts.is_empty() {
-            row.outcome = Outcome::Change;
-            row.summary = parts.join(", ");
-        }
-        Ok(())
+    /// The case of today's autoscaler in this world.
+    pub(crate) fn case(
+        &self,
+        world: World,
+        workload: ScaledWorkload,
+        goal: Goal,
+    ) -> Result<Case, String> {
+        Case::new(world, workload, self.record.clone(), goal).map_err(|why| why.to_string())
     }
 
     pub(crate) fn goal(&self, metrics: &[Metric]) -> Goal {
-        let mut goal = Goal::default();
-        goal.yardstick = self.options.yardstick.clone();
-        goal.may_save = self.past.throttling == Throttling::Rare;
-        goal.is_whole_record = true;
-        goal.peak_percent = self.options.peak_percent;
-        goal.fixed.clone_from(&self.options.keep);
-        goal.set_manifest(&self.subject.manifest);
+        let fixed = metrics
+            .iter()
+            .enumerate()
+            .filter(|(_, metric)| metric.why_fixed().is_some());
+        let hides_minimum = self.subject.may_sleep() && self.queue().is_none();
 
-        let fixed = metrics.iter().enumerate();
-        let fixed = fixed.filter(|(_, metric)| metric.why_fixed().is_some());
-        goal.unknown = fixed.map(|(at, _)| format!("spec.metrics[{at}]")).collect();
-        if self.subject.may_sleep() && self.queue().is_none() {
-            goal.unknown.push("spec.minReplicas".to_owned());
+        Goal {
+            yardstick: self.options.yardstick.clone(),
+            is_whole_record: true,
+            peak_percent: self.options.peak_percent,
+            fixed: self.options.keep.clone(),
+            unknown: fixed
+                .map(|(at, _)| format!("spec.metrics[{at}]"))
+                .chain(hides_minimum.then(|| "spec.minReplicas".to_owned()))
+                .collect(),
+            allowed: self.options.allowed.clone(),
+            ..Goal::default()
         }
-        goal
     }
 
     /// Fails if a replay can't show what other settings would do.
@@ -316,342 +203,68 @@ impl Judge<'_> {
         Some(&self.jobs.ok()??.queue)
     }
 
-    /// The pod-hours of the advice.
-    fn advised_pod_hours(&self, today: &Model<'_>, world: World) -> Result<f64, String> {
-        let study = Study::new(world, &self.goal(&today.metrics)).map_err(|why| why.to_string())?;
-        let verdict = study.search_for_first_screen(study.usual_candidates(), &mut |_| true);
-        Ok(verdict.advised.pod_hours())
-    }
+    /// A judgement that has only the recorded pods.
+    pub(crate) fn without_results(
+        &self,
+        replayed: &Replayed<'_>,
+        outcome: Outcome,
+        summary: String,
+    ) -> Judgement {
+        let pod_hours = self.past.desired.iter().sum::<f64>() * self.past.grid.step as f64 / 3600.0;
+        let recorded = self.reserved(pod_hours, PodSize::of(&self.past.pod));
 
-    /// Runs today's manifests and the proposed ones on the same load.
-    fn compare(&self, row: &mut Row, today: &Model<'_>, proposal: &Subject) -> Result<(), String> {
-        let [old, new] =
-            [self.subject, proposal].map(|one| one.admitted_pod(&self.subject.request_policies));
-        let proposed = self.model(proposal, today.pod.after_edit(&old, &new))?;
-        let mut loads = today.metrics.iter().filter(|it| !today.is_simulated(it));
-        if let Some(lost) = loads.find(|it| !proposed.metrics.iter().any(|new| new.shares_load(it)))
-        {
-            let name = &lost.name;
-            return Err(format!(
-                "the proposal has no metric {name}, so its overload can't be compared"
-            ));
-        }
-
-        let world = today.world()?;
-        let mut changed = proposed.world()?;
-        let [old_size, new_size] = [today, &proposed].map(|it| PodSize::of(&it.pod));
-
-        // The recorded replicas don't suit pods of another size.
-        let changes_utilization = |it: &Metric| {
-            it.source == MetricType::Cpu
-                && model::request(&today.pod, it) != model::request(&proposed.pod, it)
-        };
-        if proposed.metrics.iter().any(changes_utilization) {
-            start_at_target(&mut changed, 0);
-        }
-
-        // Changed limits or requests change the capacity of a pod. A changed target doesn't.
-        let capacity = |pods: &World| {
-            let mut pods = pods.clone();
-            pods.autoscalers.clone_from(&world.autoscalers);
-            let capacity = Capacity::of(&pods, 0, &self.options.yardstick);
-            capacity.map(without_queues).map_err(|why| why.to_string())
-        };
-        let present = capacity(&world)?;
-        let is_target = present.main().is_none_or(|it| it.basis == Basis::Target);
-        let future = if today.queue.is_some() && present.main().is_none() {
-            // The proposal can read the queue with other metrics.
-            let capacity = Capacity::of(&changed, 0, &self.options.yardstick);
-            capacity
-                .map(without_queues)
-                .map_err(|why| why.to_string())?
-        } else if is_target {
-            present.clone()
-        } else {
-            capacity(&changed)?
-        };
-
-        let before = run(&world, &present).0;
-        let (after, replay) = run(&changed, &future);
-        self.set_today(row, &before);
-        // An unchanged autoscaler leaves the same backlog.
-        if proposal.hpa != self.subject.hpa || new_size != old_size {
-            refuse_backlog(row, proposal, &changed)?;
-        }
-        row.notes.extend(assumed_kind(&changed, 0));
-        row.notes.extend(assumed_count(&changed, 0));
-        self.set_changed(row, &after, new_size);
-
-        let old_cost = old_size.requested(before.pod_hours(), old_size);
-        let new_cost = new_size.requested(after.pod_hours(), old_size);
-        if new_size != old_size {
-            row.notes.insert(0, compare_requested(old_cost, new_cost));
-        }
-
-        if let Some(chart) = &mut row.chart {
-            chart.add_changed(&proposed, &replay);
-        }
-
-        let review = self.review(&proposed, &world, &changed);
-        let minimum = changed.autoscalers[0].policy.min();
-        if minimum < world.autoscalers[0].policy.min() && review.failures.is_empty() {
-            row.notes
-                .splice(..0, warning_on_minimum(&changed, 0, minimum));
-        }
-
-        let sentences = review.failures.iter().map(|(_, it)| it.clone());
-        row.notes.splice(..0, sentences.chain(review.warnings));
-
-        let reasons = proposed.metrics.iter().filter_map(Metric::why_fixed);
-        row.notes.extend(reasons.map(sentence));
-
-        // Settings that miss the wait are too cheap to be a measure.
-        let mut usual_cost = old_cost.weighted_pod_hours;
-        if misses_wait(&before) && !misses_wait(&after) {
-            usual_cost = usual_cost.max(self.advised_pod_hours(today, world)?);
-            let note = "With today's settings, jobs wait too long. So --allow-cost counts from the cheapest settings with which they \
-                don't.";
-            row.notes.insert(0, note.to_owned());
-        }
-
-        let extra_cost_percent = (new_cost.weighted_pod_hours / usual_cost - 1.0) * 100.0;
-        let extra_overload_seconds = after.overload_seconds - before.overload_seconds;
-        let options = self.options;
-        let may_be_throttled = self.past.throttling != Throttling::Rare;
-        let [old_limit, new_limit] =
-            [today, &proposed].map(|it| it.pod.total(ResourceBound::Limit, "cpu"));
-        let has_same_cpu = new_size == old_size && new_limit == old_limit;
-        (row.outcome, row.summary) = if let Some((brief, _)) = review.failures.first() {
-            (Outcome::Worse, format!("worse: {brief}"))
-        } else if misses_wait(&after) {
-            (Outcome::Worse, "jobs wait too long".to_owned())
-        } else if extra_overload_seconds > options.more_overload.as_secs() as i64 {
-            (Outcome::Worse, "worse: more overload".to_owned())
-        } else if extra_cost_percent > options.more_cost_percent {
-            let unit = if new_size == old_size {
-                "pod-hours"
-            } else {
-                "cost"
-            };
-            (Outcome::Worse, format!("worse: more {unit}"))
-        } else if may_be_throttled && extra_cost_percent < -1.0 && has_same_cpu {
-            return Err(
-                "it has fewer pods, but the real load may be higher than the recorded one"
-                    .to_owned(),
-            );
-        } else {
-            (Outcome::Acceptable, "acceptable".to_owned())
-        };
-        Ok(())
-    }
-
-    /// What the rules for sizes have against a proposal. `world` and `changed` are today's and its own.
-    fn review(&self, proposed: &Model<'_>, world: &World, changed: &World) -> Review {
-        let Some((service, mut new)) = self.service.zip(self.subject.proposed_service()) else {
-            return Review::default();
-        };
-        new.set_recorded_pod(&proposed.pod);
-        new.record = service.record.clone();
-
-        Review::of(
-            Side { service, world },
-            Side {
-                service: &new,
-                world: changed,
-            },
-        )
-    }
-
-    /// What is assumed or left out.
-    fn notes(&self) -> Vec<String> {
-        let past = self.past;
-        let mut notes = match past.throttling {
-            Throttling::Rare => Vec::new(),
-            Throttling::Often(share) => vec![format!(
-                "Pods were throttled in {:.0}% of the time, so the real load was higher, and no saving is advised. \
-                 More pods cost at least what is shown.",
-                share * 100.0
-            )],
-            Throttling::Unknown => vec![format!(
-                "Pods have cpu limits, but {THROTTLED} or {PERIODS} is missing, so no saving is advised: {}.",
-                missing::remedy(THROTTLED)
-            )],
-        };
-
-        match self.jobs {
-            Ok(Some(jobs)) => notes.extend(jobs.notes()),
-            _ if self.options.jobs.counter.is_some() => {
-                notes.push("No metric is a queue, so --finished-jobs is not used.".to_owned());
-            }
-            _ => {}
-        }
-
-        if self.cpu_rate == CpuRate::Smoothed {
-            notes.push(format!(
-                "The replay only fits with CPU averaged over {} s. That hides shorter peaks, so \
-                 overload may be higher than shown.",
-                self.cpu_rate.window(past.grid.step)
-            ));
-        }
-
-        let time = |steps: usize| duration_in_words(past.grid.step * steps as i64);
-        if past.recorded * 10 < past.grid.count * 9 {
-            notes.push(format!(
-                "Prometheus has only {} of it.",
-                time(past.recorded)
-            ));
-        }
-        let left = past.grid.count - past.places.last().map_or(0, |last| last + 1);
-        if left > past.grid.steps(120) && past.asleep == 0 {
-            notes.push(format!(
-                "Prometheus has nothing of its last {}.",
-                time(left)
-            ));
-        }
-        if past.asleep > 0 {
-            notes.push(format!(
-                "It had no pods for {}; that time is left out.",
-                time(past.asleep)
-            ));
-        }
-
-        let mut subjects = [self.subject]
-            .into_iter()
-            .chain(self.subject.proposal.as_deref());
-        let has_schedule =
-            subjects.any(|it| it.hpa["metadata"]["annotations"][SCHEDULE].is_string());
-        let skipped: usize = past
-            .places
-            .windows(2)
-            .map(|pair| pair[1] - pair[0] - 1)
-            .sum();
-        if has_schedule && skipped > 0 {
-            notes.push(format!(
-                "The replay skips gaps in the record, so its schedule is up to {} late.",
-                time(skipped)
-            ));
-        }
-
-        let proposed = self.subject.proposal.as_deref().unwrap_or(self.subject);
-        let ignored = proposed.ignored_options.as_deref();
-        notes.extend(ignored.map(|why| format!("Options are left out, because {why}.")));
-
-        if past.startups.is_empty() {
-            notes.push("Start-up times are unknown, so they follow from the probes.".to_owned());
-        }
-
-        notes
-    }
-
-    /// What the record does not show, and that can add overload or cost.
-    fn doubts(&self, today: &Model<'_>) -> Vec<String> {
-        let cpu = today.metrics.iter().find(|it| it.source == MetricType::Cpu);
-        let is_assumed = self.options.metric_resolution.is_none()
-            && self.subject.shown.window.is_none()
-            && today.metrics.iter().any(Metric::is_resource);
-        let reasons = [
-            cpu.map(|_| "new pods need extra CPU to warm up"),
-            is_assumed.then_some(
-                "metrics-server samples less often than every 15 s (--metric-resolution)",
-            ),
-        ];
-        let reasons: Vec<_> = reasons.into_iter().flatten().collect();
-        let limits = today
-            .pod
-            .containers()
-            .filter(|it| it.resources.limits.contains_key("cpu"));
-        let is_summed = cpu.is_some_and(|it| it.container.is_empty())
-            && limits.count() > 1
-            && today.pod.limit("cpu", None).is_some();
-        let notes = [
-            (!reasons.is_empty()).then(|| {
-                format!(
-                    "Overload may be higher than shown if {}.",
-                    reasons.join(", or if ")
-                )
+        Judgement {
+            cost: Some(Cost {
+                before: recorded,
+                after: recorded,
             }),
-            cpu.and_then(|it| self.past.idle(it)).map(|_| {
-                format!(
-                    "The record does not show what a pod uses without load. Up to {IDLE_PERCENT}% \
-                     of its CPU request is assumed; if it is more, a higher maximum costs more \
-                     than shown."
-                )
-            }),
-            is_summed.then(|| {
-                "The CPU limits of its containers are added up, so one of them may be near \
-                 its own limit sooner."
-                    .to_owned()
-            }),
-        ];
-        notes.into_iter().flatten().collect()
+            chart: replayed.chart(None),
+            ..Judgement::new(outcome, summary)
+        }
     }
 
-    pub(crate) fn set_today(&self, row: &mut Row, usage: &Usage) {
-        let time = 100.0 * usage.overload_seconds as f64 / usage.seconds.max(1) as f64;
-        row.overloaded = match usage.line.as_ref().map(|line| line.basis) {
-            _ if waits(usage).is_some() => misses_wait(usage),
-            Some(Basis::Target) => usage.overload_percent >= FAR_ABOVE_TARGET,
-            _ => time >= OVERLOADED.0 || usage.overload_percent >= OVERLOADED.1,
+    /// A judgement with the results of today's settings, and with those of a change whose pods have this size.
+    pub(crate) fn with_results(
+        &self,
+        outcome: Outcome,
+        summary: String,
+        today: &Usage,
+        changed: Option<(&Usage, PodSize)>,
+    ) -> Judgement {
+        let yardstick = &self.options.yardstick;
+        let old_size = PodSize::of(&self.past.pod);
+        let (after, new_size) = changed.unwrap_or((today, old_size));
+
+        let figures = |usage: &Usage, size: PodSize, price| {
+            Figures::of(
+                usage,
+                (new_size != old_size).then(|| size.requested(usage.pod_hours(), old_size)),
+                price,
+            )
         };
-        row.today = Some(self.figures(usage));
-        row.cost = Some(self.unchanged_cost(usage.pod_hours()));
-    }
-
-    /// Sets the results with the change, whose pods have this `size`.
-    pub(crate) fn set_changed(&self, row: &mut Row, usage: &Usage, size: PodSize) {
-        let old = PodSize::of(&self.past.pod);
-        let requested = (size != old).then(|| size.requested(usage.pod_hours(), old));
-
-        let price = self.options.yardstick.price_after(old, size);
-        row.changed = Some(Figures::of(usage, requested, price));
-        if let Some(today) = &mut row.today {
-            today.requested = requested.map(|_| old.requested(today.pod_hours, old));
+        Judgement {
+            today: Some(figures(today, old_size, yardstick.price_of(old_size))),
+            changed: changed
+                .map(|(usage, size)| figures(usage, size, yardstick.price_after(old_size, size))),
+            overloaded: is_overloaded(today),
+            cost: Some(Cost {
+                before: self.reserved(today.pod_hours(), old_size),
+                after: self.reserved(after.pod_hours(), new_size),
+            }),
+            ..Judgement::new(outcome, summary)
         }
-        if let Some(cost) = &mut row.cost {
-            cost.after = self.reserved(usage.pod_hours(), size);
-        }
-    }
-
-    fn figures(&self, usage: &Usage) -> Figures {
-        let price = self.options.yardstick.price_of(PodSize::of(&self.past.pod));
-        Figures::of(usage, None, price)
     }
 }
 
-/// Adds the reasons for a verdict to a row.
-fn explain(row: &mut Row, verdict: &Verdict) {
-    let gains = verdict.changes.iter();
-    row.gains = gains
-        .map(|it| format!("{}: {}", it.brief(), it.gain))
-        .collect();
+/// Whether there is more than a little overload.
+pub(crate) fn is_overloaded(usage: &Usage) -> bool {
+    let time = 100.0 * usage.overload_seconds as f64 / usage.seconds.max(1) as f64;
 
-    // Another minimum would be a part of new sizes, and no alternative to them.
-    let mut rules = verdict.alternative.iter().map(|it| it.rule);
-    let is_part = verdict.new_sizes().is_some() && rules.any(|rule| rule == Rule::Minimum);
-
-    // The other flags are those of `flyball tune`.
-    let remedy = verdict.alternative.as_ref().map(|it| match it.rule {
-        Rule::Kept | Rule::Peak | Rule::OneCore | Rule::UnknownCapacity => {
-            format!(" {}", it.remedy())
-        }
-        _ => " --with compares a manifest that has it with today's.".to_owned(),
-    });
-    row.held_back = verdict
-        .held_back()
-        .filter(|_| !is_part)
-        .map(|why| why + &remedy.unwrap_or_default());
-
-    row.surge = verdict.surge.as_ref().map(|surge| Surge {
-        today: surge.today.summary.clone(),
-        changed: (!verdict.set.is_empty()).then(|| surge.advised.summary.clone()),
-    });
-
-    row.notes.splice(..0, verdict.notes.iter().cloned());
-}
-
-fn run(world: &World, capacity: &Capacity) -> (Usage, Replay) {
-    let replay = Replay::of(world, 0, &[]);
-    (replay.usage(world, capacity, 0..world.end + 1), replay)
+    match (waits(usage), usage.line.as_ref().map(|line| line.basis)) {
+        (Some(waits), _) => !waits.is_met(),
+        (None, Some(Basis::Target)) => usage.overload_percent >= FAR_ABOVE_TARGET,
+        (None, _) => time >= OVERLOADED.0 || usage.overload_percent >= OVERLOADED.1,
+    }
 }
 
 /// A clause as a sentence.

@@ -32,13 +32,14 @@ mod more_load;
 pub mod output;
 mod past;
 mod past_change;
+pub mod patches;
 mod pod;
 pub mod queue;
 pub mod read;
+mod record;
 mod resume;
 mod row;
 mod run;
-pub mod sizes;
 pub mod subject;
 mod total;
 

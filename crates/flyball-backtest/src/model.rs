@@ -38,6 +38,8 @@ pub(crate) struct Model<'m> {
     pub pod: AdmittedPod,
     pub past: &'m Past,
     pub options: &'m Options,
+    /// The factor by which the load that the pods share is calibrated.
+    pub load_factor: f64,
     /// The jobs that are simulated in place of these recorded metrics.
     pub queue: Option<(&'m Jobs, QueueMetrics)>,
 }
@@ -181,6 +183,11 @@ impl Model<'_> {
         if let Some(idle) = self.past.idle(metric) {
             let both = values.iter_mut().zip(&self.past.ready);
             both.for_each(|(value, ready)| *value = (*value - idle * ready).max(0.0));
+        }
+        if metric.source != MetricType::Memory {
+            values
+                .iter_mut()
+                .for_each(|value| *value *= self.load_factor);
         }
         values
     }

@@ -3,28 +3,22 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use flyball_advice::study::{Fields, Study};
+use flyball_advice::MaximumForLoad;
 use flyball_api::pod::quota::QuotaRoom;
-use flyball_manifest::change::Change;
+use flyball_manifest::scaled_workload::Input;
 use flyball_sim::figures::cost::PodSize;
-use flyball_sim::figures::usage::Usage;
-use flyball_sim::run::Replay;
 use flyball_sim::start::start_at_target;
-use flyball_sim::world::World;
 use serde::{Deserialize, Serialize};
 
 use crate::fit::tenths;
-use crate::judge::Judge;
-use crate::model::Model;
-use crate::queue::judge::refuse_backlog;
+use crate::judge::replay::Replayed;
+use crate::judge::{Judge, is_overloaded};
+use crate::row::Judgement;
 use crate::subject::Subject;
 use crate::{Outcome, Row};
 
 /// Peaks of different workloads are added up if they are within so many seconds.
 const SLOT: i64 = 600;
-
-/// **Bound:** the multiple of a maximum that is tried if it causes no overload.
-const FACTOR_MAX: i32 = 10;
 
 /// What one workload needs for that load.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -60,101 +54,81 @@ pub(crate) struct Allocatable {
 }
 
 impl Judge<'_> {
-    /// Fills the row for `factor` times the load.
-    pub(crate) fn with_more_load(
+    /// The judgement for `factor` times the load.
+    pub(crate) fn judge_more_load(
         &self,
-        row: &mut Row,
-        today: &Model<'_>,
+        replayed: &Replayed<'_>,
         factor: f64,
-    ) -> Result<(), String> {
+    ) -> Result<Judgement, String> {
+        let today = &replayed.model;
         if today.queue.is_some() {
             return Err(
                 "--load doesn't multiply the jobs of a queue; use flyball tune with --arrivals"
                     .to_owned(),
             );
         }
-
-        let recorded = today.world()?;
-        refuse_backlog(row, self.subject, &recorded)?;
+        if let Some(backlog) = &replayed.backlog {
+            return Ok(self
+                .without_results(replayed, Outcome::NoAdvice, backlog.why.clone())
+                .with_backlog(Some(backlog)));
+        }
         self.check_advisable(&today.metrics)?;
 
         // The total names a quota that is too small, so it must not hide the need.
-        let mut world = recorded.with_load_times(factor);
+        let mut world = today.world()?.with_load_times(factor);
+        let mut workload = self.workload.clone();
         Arc::make_mut(&mut world.workloads[0]).quota = None;
+        workload.quotas = Input::Read(None);
         start_at_target(&mut world, 0);
 
-        let study =
-            Study::new(world.clone(), &self.goal(&today.metrics)).map_err(|why| why.to_string())?;
-        self.set_today(row, study.today());
-        row.searched = true;
-        row.outcome = Outcome::Keep;
+        let case = self.case(world, workload, self.goal(&today.metrics))?;
+        let is_overloaded = is_overloaded(case.today());
+        let needed = case.maximum_for_load(is_overloaded);
+        let size = PodSize::of(&today.pod);
+        let patch = self.patch_of_settings(&needed.set)?;
 
-        let maximum = world.autoscalers[0].policy.replicas_max;
-        let higher = study.maximum_for_load().or_else(|| wanted(&study, &world));
+        let (outcome, summary) = match needed.set.is_empty() {
+            false => (
+                Outcome::Change,
+                format!("max {} -> {}", case.hpa().spec.max_replicas, needed.maximum),
+            ),
+            true if is_overloaded => (Outcome::Keep, "a higher maximum doesn't help".to_owned()),
+            true => (Outcome::Keep, "the maximum is enough".to_owned()),
+        };
+        Ok(Judgement {
+            searched: true,
+            notes: Vec::from_iter(patch.as_ref().err().cloned()),
+            patch: patch.ok().flatten(),
+            fields: needed.set.clone(),
+            need: Some(self.need(&needed, size)),
+            chart: replayed.chart(None),
+            ..self.with_results(
+                outcome,
+                summary,
+                case.today(),
+                (outcome == Outcome::Change).then_some((&needed.usage, size)),
+            )
+        })
+    }
 
-        // Pods that start too slowly for a burst come too late with any maximum.
-        let helps = |usage: &Usage| usage.overload_seconds < study.today().overload_seconds;
-        if let Some((set, usage)) = higher.filter(|(_, usage)| !row.overloaded || helps(usage)) {
-            world.autoscalers[0] = world.autoscalers[0].with(study.with(&set));
-
-            let change = Change::in_cluster(&self.subject.manifest, &set)?;
-            match change.obstacle() {
-                Some(obstacle) => row.notes.push(obstacle),
-                None => row.patch = Some(change.named_patch(&row.namespace)),
-            }
-
-            row.outcome = Outcome::Change;
-            row.summary = format!(
-                "max {maximum} -> {}",
-                world.autoscalers[0].policy.replicas_max
-            );
-            row.fields = set;
-            self.set_changed(row, &usage, PodSize::of(&today.pod));
-        } else if row.overloaded {
-            "a higher maximum doesn't help".clone_into(&mut row.summary);
-        } else {
-            "the maximum is enough".clone_into(&mut row.summary);
-        }
-
+    fn need(&self, needed: &MaximumForLoad, size: PodSize) -> Need {
         let past = self.past;
-        let replicas = past.replicas(&Replay::of(&world, 0, &[]));
+        let replicas = past.replicas(&needed.replay);
         let slot = past.grid.steps(SLOT);
         let mut pods = vec![0.0_f64; past.grid.count.div_ceil(slot)];
         for (place, replicas) in past.places.iter().zip(&replicas) {
             pods[place / slot] = pods[place / slot].max(*replicas);
         }
 
-        let size = PodSize::of(&today.pod);
-        row.need = Some(Need {
-            maximum: world.autoscalers[0].policy.replicas_max,
+        Need {
+            maximum: needed.maximum,
             pods: replicas.into_iter().fold(0.0, f64::max) as i32,
             requests: pods
                 .into_iter()
-                .map(|it| [it * size.cores, it * size.gib()])
+                .map(|pods| [pods * size.cores, pods * size.gib()])
                 .collect(),
-        });
-        Ok(())
+        }
     }
-}
-
-/// The most pods that the targets call for, if the maximum withholds them without an overload. The target may know better than the
-/// capacity that is assumed.
-fn wanted(study: &Study, world: &World) -> Option<(Fields, Usage)> {
-    let maximum = world.autoscalers[0].policy.replicas_max;
-    let with = |pods: i32| Fields::from([("spec.maxReplicas".to_owned(), pods.into())]);
-
-    let mut free = world.clone();
-    let highest = maximum.saturating_mul(FACTOR_MAX);
-    free.autoscalers[0] = free.autoscalers[0].with(study.with(&with(highest)));
-    let pods = Replay::of(&free, 0, &[])
-        .sizes()
-        .iter()
-        .map(|(_, pods)| *pods)
-        .max()?;
-
-    // A maximum of 1 usually has a reason, and a metric that more pods don't lower runs to any maximum.
-    (maximum > 1 && maximum < pods && pods < highest)
-        .then(|| (with(pods), study.usage_of(&study.with(&with(pods)))))
 }
 
 impl Peak {
@@ -168,7 +142,8 @@ impl Peak {
         let mut namespaces = Vec::new();
         let mut has_unread_quotas = false;
 
-        for (subject, need) in rows.filter_map(|(subject, row)| Some((subject, row.need.as_ref()?)))
+        for (subject, need) in
+            rows.filter_map(|(subject, row)| Some((subject, row.judgement.need.as_ref()?)))
         {
             sums.resize(sums.len().max(need.requests.len()), [0.0; 2]);
             for (sum, [cores, gib]) in sums.iter_mut().zip(&need.requests) {

@@ -5,8 +5,8 @@ mod summary;
 mod svg;
 pub mod terminal;
 
-use flyball_advice::study::Surge;
-use flyball_advice::study::sizes::Sizes;
+use flyball_advice::advice::Surge;
+use flyball_advice::advice::sizes::Sizes;
 use flyball_text::screen::duration::duration_in_words;
 use flyball_text::words::{grouped, harmless};
 
@@ -92,37 +92,43 @@ fn missing(report: &Report) -> impl Iterator<Item = String> {
 }
 
 fn is_unsearched(row: &Row) -> bool {
-    !row.searched && matches!(row.outcome, Outcome::Change | Outcome::Keep)
+    !row.judgement.searched && matches!(row.judgement.outcome, Outcome::Change | Outcome::Keep)
 }
 
 /// The notes of a row, after the reasons for its verdict. The gain of each field and the surge are details. Unless the row `is_alone`,
 /// so is what the table says about its sizes.
 fn notes_of(row: &Row, has_details: bool, is_alone: bool) -> Vec<String> {
-    let reason = match (row.outcome, row.fit) {
+    let reason = match (row.judgement.outcome, row.fit) {
         (Outcome::NoFit, Some(fit)) => Some(format!(
             "The replica counts agree in {:.0}% of the time, and pod-hours differ by {:+.1}%. {}",
             fit.agreeing_percent.floor(),
             fit.pod_hours_percent,
-            sentence(&row.summary)
+            sentence(&row.judgement.summary)
         )),
-        (Outcome::NoAdvice | Outcome::Unknown, _) => Some(sentence(&row.summary)),
+        (Outcome::NoAdvice | Outcome::Unknown, _) => Some(sentence(&row.judgement.summary)),
         _ => None,
     };
 
-    let surge = row.surge.as_ref().filter(|_| has_details).map(|surge| {
-        let changed = surge
-            .changed
-            .as_ref()
-            .map(|it| format!(" With the change, {it}."));
-        format!(
-            "{}, with today's settings {}.{}",
-            Surge::HEADING,
-            surge.today,
-            changed.unwrap_or_default()
-        )
-    });
+    let surge = row
+        .judgement
+        .surge
+        .as_ref()
+        .filter(|_| has_details)
+        .map(|surge| {
+            let changed = surge
+                .changed
+                .as_ref()
+                .map(|it| format!(" With the change, {it}."));
+            format!(
+                "{}, with today's settings {}.{}",
+                Surge::HEADING,
+                surge.today,
+                changed.unwrap_or_default()
+            )
+        });
 
     let gains = row
+        .judgement
         .gains
         .iter()
         .filter(|_| has_details)
@@ -142,26 +148,26 @@ fn notes_of(row: &Row, has_details: bool, is_alone: bool) -> Vec<String> {
         .chain(result)
         .chain(row.sizes().into_iter().flat_map(|it| it.checks.clone()))
         .chain(sizes.into_iter().flat_map(Sizes::reasons))
-        .chain(row.held_back.clone())
+        .chain(row.judgement.held_back.clone())
         .chain(surge);
-    all.chain(row.notes.clone()).collect()
+    all.chain(row.judgement.notes.clone()).collect()
 }
 
 /// The cells under [`HEADS`].
 fn cells(row: &Row) -> [String; 6] {
     let none = || "-".to_owned();
     let fit = row.fit.map(|fit| fit.agreeing_percent.floor());
-    let change = match row.outcome {
+    let change = match row.judgement.outcome {
         Outcome::NoFit => "does not fit",
         Outcome::NoAdvice | Outcome::Unknown => "unknown",
-        _ => &row.summary,
+        _ => &row.judgement.summary,
     };
     let star = if is_unsearched(row) { " *" } else { "" };
     [
         row.title(),
         fit.map_or_else(none, |fit| format!("{fit}%")),
-        row.today.as_ref().map_or_else(none, cost),
-        row.today.as_ref().map_or_else(none, overload),
+        row.judgement.today.as_ref().map_or_else(none, cost),
+        row.judgement.today.as_ref().map_or_else(none, overload),
         gain_of(row).unwrap_or_else(none),
         format!("{change}{star}"),
     ]
@@ -191,7 +197,11 @@ fn overload(figures: &Figures) -> String {
 }
 
 pub(crate) fn gain_of(row: &Row) -> Option<String> {
-    Some(gain(row.today.as_ref()?, row.changed.as_ref()?, row.cost?))
+    Some(gain(
+        row.judgement.today.as_ref()?,
+        row.judgement.changed.as_ref()?,
+        row.judgement.cost?,
+    ))
 }
 
 fn gain(today: &Figures, changed: &Figures, cost: Cost) -> String {

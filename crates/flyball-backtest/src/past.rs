@@ -1,6 +1,7 @@
 //! The record of an autoscaler as the steps that can be replayed: those in which the workload had pods, and size and loads are known.
 //! They follow each other without the times between them. It simulates nothing.
 
+use flyball_advice::case::record::RecordGap;
 use flyball_api::pod::admitted::AdmittedPod;
 use flyball_sim::run::Replay;
 
@@ -11,6 +12,8 @@ use crate::read::{Load, NEW_POD, Record, is_empty};
 
 /// A value that is missing for at most so many seconds is taken to be the previous one. Prometheus looks back as far.
 const HOLE_MAX: i64 = 300;
+/// So many seconds before and after a gap belong to the same rise or fall of the load.
+const GAP_EDGE: i64 = 1800;
 /// Pods are throttled if this part of their periods is, as in the usual alert...
 const THROTTLED_PERIODS: f64 = 0.25;
 /// ...and that matters from this part of the time on.
@@ -42,6 +45,8 @@ pub(crate) struct Past {
     /// The steps from the first recorded size on, and those of them without pods.
     pub recorded: usize,
     pub asleep: usize,
+    /// The times in which it had pods or may have had some, but no recorded load.
+    pub gaps: Vec<RecordGap>,
     pub throttling: Throttling,
     /// The seconds that pods took to become ready.
     pub startups: Vec<f64>,
@@ -149,6 +154,7 @@ impl Past {
             pods,
             recorded: grid.count - first.unwrap_or(grid.count),
             asleep: asleep.count(),
+            gaps: gaps(grid, &record.desired, &places),
             throttling: record
                 .throttled
                 .as_ref()
@@ -204,6 +210,45 @@ impl Past {
     pub(crate) const fn second(&self, step: usize) -> i32 {
         (self.grid.step * step as i64) as i32
     }
+}
+
+/// The times of more than a few minutes that are not among the `places`. Those without pods are none, and neither is the time before the
+/// first recorded size or after the last.
+fn gaps(grid: Grid, desired: &[f64], places: &[usize]) -> Vec<RecordGap> {
+    let Some((first, last)) = desired
+        .iter()
+        .position(|size| *size > 0.0)
+        .zip(desired.iter().rposition(|size| *size > 0.0))
+    else {
+        return Vec::new();
+    };
+    let missing: Vec<_> = (first..=last)
+        .filter(|step| desired[*step] != 0.0 && places.binary_search(step).is_err())
+        .collect();
+    let runs = missing
+        .chunk_by(|one, next| next - one == 1)
+        .filter(|run| run.len() > grid.steps(HOLE_MAX));
+
+    let edge = grid.steps(GAP_EDGE);
+    let gap = |run: &[usize]| {
+        let (start, end) = (run[0], run[0] + run.len());
+        let with_edges = start.saturating_sub(edge)..end + edge;
+        let inside = desired[start.saturating_sub(1)..desired.len().min(end + 1)]
+            .iter()
+            .copied()
+            .fold(0.0, f64::max);
+        let elsewhere = places
+            .iter()
+            .filter(|step| !with_edges.contains(step))
+            .map(|step| desired[*step]);
+
+        RecordGap {
+            start: grid.time(start),
+            seconds: grid.step * run.len() as i64,
+            is_busiest: elsewhere.reduce(f64::max).is_some_and(|most| inside > most),
+        }
+    };
+    runs.map(gap).collect()
 }
 
 /// A pod already serves for `steps` before its share is in the recorded total. So in that time after pods became ready, the total is
@@ -303,6 +348,40 @@ mod tests {
         let mut totals = [3.0, 4.0, 2.0, 6.0, 5.0, 1.0, 5.0];
         bridge(&mut totals, &ready, 2);
         assert_eq!(format!("{totals:?}"), "[3.0, 4.0, 4.0, 6.0, 5.0, 1.0, 5.0]");
+    }
+
+    #[test]
+    fn a_gap_is_the_busiest_time_if_it_or_its_edges_have_the_most_replicas() {
+        let grid = Grid {
+            start: 0,
+            step: 60,
+            count: 300,
+        };
+        let places: Vec<_> = (0..100).chain(130..300).collect();
+
+        for (inside, at_edge, elsewhere, is_busiest) in [
+            (14.0, 6.0, 6.0, Some(true)),
+            (f64::NAN, 14.0, 6.0, Some(true)),
+            (14.0, 6.0, 14.0, Some(false)),
+            (f64::NAN, 6.0, 6.0, Some(false)),
+            (0.0, 6.0, 6.0, None),
+        ] {
+            let mut desired = vec![6.0; grid.count];
+            desired[100..130].fill(inside);
+            desired[130..135].fill(at_edge);
+            desired[250] = elsewhere;
+
+            let expected = is_busiest.map(|is_busiest| RecordGap {
+                start: 6000,
+                seconds: 1800,
+                is_busiest,
+            });
+            assert_eq!(
+                gaps(grid, &desired, &places),
+                Vec::from_iter(expected),
+                "{inside} {at_edge} {elsewhere}"
+            );
+        }
     }
 
     #[test]

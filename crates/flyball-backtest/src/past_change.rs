@@ -3,6 +3,7 @@
 
 use std::ops::Range;
 
+use flyball_advice::case::backlog::FixedBacklog;
 use flyball_api::pod::admitted::AdmittedPod;
 use flyball_api::time;
 use flyball_scenario::output::text::amount;
@@ -12,15 +13,14 @@ use flyball_sim::run::Replay;
 use flyball_text::screen::duration::duration_in_words;
 use serde::{Deserialize, Serialize};
 
+use crate::Row;
 use crate::cost::{Cost, Reserved};
 use crate::fit::Comparison;
 use crate::judge::Judge;
 use crate::metric::{Aim, Metric, MetricType};
 use crate::past::Past;
 use crate::pod::Amount;
-use crate::queue::judge::refuse_backlog;
 use crate::total::saved_percent;
-use crate::{Outcome, Row};
 
 /// Changes within so many seconds are one: a rollout takes time, and requests are read less often than bounds.
 const ROLLOUT: i64 = 3600;
@@ -87,20 +87,12 @@ struct Part {
 }
 
 impl Judge<'_> {
-    /// Adds the last change during the record to a row.
-    pub(crate) fn add_past_change(&self, row: &mut Row) {
+    /// The last change during the record. A proposal and another load have none.
+    pub(crate) fn past_change(&self) -> Option<PastChange> {
         if self.subject.proposal.is_some() || self.options.load_factor.is_some() {
-            return;
+            return None;
         }
-        row.past_change = self.past_change();
 
-        let harmful = row.past_change.as_ref().filter(|it| it.harm.is_some());
-        if let Some(change) = harmful.filter(|_| row.outcome == Outcome::Keep) {
-            row.summary = format!("restore {}", change.old_values());
-        }
-    }
-
-    fn past_change(&self) -> Option<PastChange> {
         let past = self.past;
         let [before, after] = last_change(past)?;
         let [old, new] = [before.start, after.start];
@@ -161,7 +153,6 @@ impl Judge<'_> {
             }
         };
 
-        let mut scratch = Row::unknown(self.subject, String::new());
         Some(Part {
             recorded: period(
                 &past.desired,
@@ -169,7 +160,7 @@ impl Judge<'_> {
             ),
             replayed: period(sizes, line.map(|_| usage.overload_seconds)),
             fits: Comparison { past, sizes }.fit().is_good(),
-            has_backlog: refuse_backlog(&mut scratch, self.subject, &world).is_err(),
+            has_backlog: FixedBacklog::of(&world, 0).is_some(),
         })
     }
 }
@@ -384,7 +375,7 @@ impl PastChanges {
                 before: old.reserved,
                 after: new.reserved,
             }),
-            None => row.cost.map(|it| Cost {
+            None => row.judgement.cost.map(|it| Cost {
                 after: it.before,
                 ..it
             }),

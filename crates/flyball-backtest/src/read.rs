@@ -15,7 +15,7 @@ mod replicas;
 pub mod same_cluster;
 mod samples;
 pub mod scrapes;
-mod sizing;
+pub(crate) mod sizing;
 mod topics;
 
 use std::collections::BTreeMap;

@@ -2,8 +2,9 @@
 
 use std::cmp::Ordering;
 
-use flyball_advice::study::Fields;
-use flyball_advice::study::sizes::Sizes;
+use flyball_advice::Fields;
+use flyball_advice::advice::sizes::Sizes;
+use flyball_advice::review::ReviewedRule;
 use flyball_manifest::change::patch::{Patch, has_private_list};
 use flyball_sim::figures::capacity::Line;
 use flyball_sim::figures::cost::Requested;
@@ -19,9 +20,10 @@ use crate::cost::Cost;
 use crate::fit::{Fit, tenths};
 use crate::more_load::Need;
 use crate::past_change::PastChange;
+use crate::patches::Patches;
 use crate::queue::jobs::JobsSummary;
+use crate::queue::judge::Backlog;
 use crate::read::range::Grid;
-use crate::sizes::Patches;
 use crate::subject::Subject;
 use crate::total::Total;
 
@@ -45,7 +47,7 @@ pub struct Report {
 }
 
 /// What a backtest says about an autoscaler.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Outcome {
     /// The proposed manifests are worse than today's.
@@ -60,7 +62,8 @@ pub enum Outcome {
     NoAdvice,
     /// The replay does not agree with the record.
     NoFit,
-    /// There is no replay.
+    /// There is no replay, or a query has failed.
+    #[default]
     Unknown,
 }
 
@@ -71,75 +74,89 @@ pub struct Row {
     /// Kind and name of the HPA, or of its ScaledObject.
     pub(crate) kind: String,
     pub(crate) name: String,
-    pub(crate) outcome: Outcome,
-    /// The change in a few words, or why there is no advice.
-    pub(crate) summary: String,
+    #[serde(flatten)]
+    pub(crate) judgement: Judgement,
     pub(crate) fit: Option<Fit>,
     /// Whether it only fits with CPU that is averaged over several scrapes.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub(crate) smoothed: bool,
     pub(crate) startup_seconds: Option<i64>,
+    /// The factor by which the recorded load was raised, so that the replay has as many pods as the record.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) calibration: Option<f64>,
+    /// The error of a query, because of which it is not judged, or only in part.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) failed_query: Option<String>,
+    /// The last change of its settings during the record.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) past_change: Option<PastChange>,
+    /// What was derived about the jobs of a simulated queue.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) queue: Option<JobsSummary>,
+}
+
+/// What follows from the replay of one autoscaler: advice, the verdict on a proposal, or why there is neither.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub(crate) struct Judgement {
+    pub outcome: Outcome,
+    /// The change in a few words, or why there is no advice.
+    pub summary: String,
     /// The simulation of today's settings.
-    pub(crate) today: Option<Figures>,
+    pub today: Option<Figures>,
     /// The simulation of the whole result, or of the proposal.
-    pub(crate) changed: Option<Figures>,
+    pub changed: Option<Figures>,
     /// Both for load that the search has not seen.
-    pub(crate) judged: Option<Judged>,
+    pub judged: Option<Judged>,
     /// Today's pod-hours, times the parts of cost and overload that the advice removes.
-    pub(crate) gain: f64,
+    pub gain: f64,
     /// Whether the full search has run, and not only about ten candidates.
-    pub(crate) searched: bool,
+    pub searched: bool,
     /// Whether today's settings have more than a little overload.
     #[serde(default)]
-    pub(crate) overloaded: bool,
+    pub overloaded: bool,
     /// A merge patch with the advice for the autoscaler alone, which is safe without the sizes; in a report, a JSON patch if a trigger changes.
-    pub(crate) patch: Option<Value>,
+    pub patch: Option<Value>,
     /// In that case the merge patch, which has all triggers with their credentials.
     #[serde(skip)]
-    private_patch: Option<Value>,
+    pub private_patch: Option<Value>,
     /// What each field of the patch gains, such as `target 50 -> 66: 13% less cost`.
     #[serde(default)]
-    pub(crate) gains: Vec<String>,
+    pub gains: Vec<String>,
     /// The best alternative to keeping the settings, or one that is far better than the advice; with its rule and its flag.
     #[serde(default)]
-    pub(crate) held_back: Option<String>,
+    pub held_back: Option<String>,
     #[serde(default)]
-    pub(crate) surge: Option<Surge>,
+    pub surge: Option<Surge>,
     /// All fields of the autoscaler that the result changes, by their paths in an HPA.
     #[serde(default, skip_serializing_if = "Fields::is_empty")]
-    pub(crate) fields: Fields,
+    pub fields: Fields,
     /// The requests and bounds of the result.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub(crate) sizes: Option<Sizes>,
-    /// See [`Sizes::parts`].
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    request: Option<Value>,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    minimum: Option<Value>,
+    pub sizes: Option<Sizes>,
     /// If any size changes, the patches for the whole result.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub(crate) patches: Option<Patches>,
+    pub patches: Option<Patches>,
     /// Without a replay that fits, it is that of the recorded pods.
     #[serde(default)]
     pub cost: Option<Cost>,
     /// Only for a multiple of the load.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub(crate) need: Option<Need>,
-    /// The last change of its settings during the record.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub(crate) past_change: Option<PastChange>,
-    pub(crate) notes: Vec<String>,
+    pub need: Option<Need>,
+    /// The rules that a proposal has not passed.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub rules: Vec<ReviewedRule>,
+    /// The subjects that the input can't show, although a rule would check them for this change.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub not_checked: Vec<String>,
+    pub notes: Vec<String>,
     /// If a backlog prevents advice, the outline of a scenario with its queue.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub(crate) queue_scenario: Option<String>,
+    pub queue_scenario: Option<String>,
     /// If a counter of finished jobs would allow advice, the command that names one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub(crate) queue_command: Option<String>,
-    /// What was derived about the jobs of a simulated queue.
+    pub queue_command: Option<String>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub(crate) queue: Option<JobsSummary>,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub(crate) chart: Option<Chart>,
+    pub chart: Option<Chart>,
 }
 
 /// Cost and overload of one simulation.
@@ -186,70 +203,108 @@ impl Report {
     pub fn rows(&self) -> &[Row] {
         &self.autoscalers
     }
+
+    /// The name of each autoscaler that is not judged or only in part, with the reason.
+    pub fn unjudged(&self) -> impl Iterator<Item = (String, &str)> {
+        self.rows().iter().filter_map(|row| {
+            let why = row.failed_query.as_ref().or_else(|| {
+                (row.outcome() >= Outcome::NoAdvice).then_some(&row.judgement.summary)
+            })?;
+            Some((row.title(), why.as_str()))
+        })
+    }
+
+    /// The number of autoscalers for which a query has failed.
+    pub fn failed_queries(&self) -> usize {
+        self.rows()
+            .iter()
+            .filter(|row| row.failed_query.is_some())
+            .count()
+    }
+}
+
+impl Judgement {
+    /// One without results.
+    pub(crate) fn new(outcome: Outcome, summary: String) -> Self {
+        Self {
+            outcome,
+            summary,
+            ..Self::default()
+        }
+    }
+
+    /// The same with the way to advice for a backlog, which comes before the other notes.
+    pub(crate) fn with_backlog(self, backlog: Option<&Backlog>) -> Self {
+        let Some(Backlog {
+            notes,
+            scenario,
+            command,
+            ..
+        }) = backlog.cloned()
+        else {
+            return self;
+        };
+        Self {
+            notes: [&notes[..], &self.notes].concat(),
+            queue_scenario: scenario,
+            queue_command: command,
+            ..self
+        }
+    }
+
+    pub(crate) fn with_later_notes(self, later: Vec<String>) -> Self {
+        Self {
+            notes: [self.notes, later].concat(),
+            ..self
+        }
+    }
 }
 
 impl Row {
-    /// A row without a replay.
-    pub(crate) fn unknown(subject: &Subject, why: String) -> Self {
+    pub(crate) fn without_replay(subject: &Subject, judgement: Judgement) -> Self {
         Self {
             namespace: subject.namespace().to_owned(),
             kind: text(&subject.manifest, "/kind").to_owned(),
             name: text(&subject.manifest, "/metadata/name").to_owned(),
-            outcome: Outcome::Unknown,
-            summary: why,
+            judgement,
             fit: None,
             smoothed: false,
             startup_seconds: None,
-            today: None,
-            changed: None,
-            judged: None,
-            gain: 0.0,
-            searched: false,
-            overloaded: false,
-            patch: None,
-            private_patch: None,
-            gains: Vec::new(),
-            held_back: None,
-            queue_scenario: None,
-            queue_command: None,
-            queue: None,
-            surge: None,
-            fields: Fields::new(),
-            sizes: None,
-            patches: None,
-            cost: None,
-            need: None,
-            request: None,
-            minimum: None,
+            calibration: None,
+            failed_query: None,
             past_change: None,
-            notes: Vec::new(),
-            chart: None,
+            queue: None,
         }
+    }
+
+    /// What its pods reserve, today and with the change.
+    pub const fn cost(&self) -> Option<Cost> {
+        self.judgement.cost
     }
 
     /// What the backtest says.
     pub const fn outcome(&self) -> Outcome {
-        self.outcome
+        self.judgement.outcome
     }
 
     /// The advice as a patch that anyone may see: a merge patch, or a list of JSON patch operations.
     pub const fn patch(&self) -> Option<&Value> {
-        self.patch.as_ref()
+        self.judgement.patch.as_ref()
     }
 
     /// If that is no merge patch, the one for `kubectl patch --type merge` and kustomize. Only the user may see it.
     pub const fn private_patch(&self) -> Option<&Value> {
-        self.private_patch.as_ref()
+        self.judgement.private_patch.as_ref()
     }
 
     /// All fields of the autoscaler that the result changes, by their paths in an HPA.
     pub const fn fields(&self) -> &Fields {
-        &self.fields
+        &self.judgement.fields
     }
 
     /// The requests and bounds of the result, with the rules that hold the others.
     pub const fn sizes(&self) -> Option<&Sizes> {
-        self.sizes.as_ref()
+        self.judgement.sizes.as_ref()
     }
 
     /// The same if any of them changes.
@@ -259,7 +314,7 @@ impl Row {
 
     /// The patches for a result with new sizes.
     pub const fn patches(&self) -> Option<&Patches> {
-        self.patches.as_ref()
+        self.judgement.patches.as_ref()
     }
 
     /// The row as a report has it.
@@ -274,13 +329,12 @@ impl Row {
             Some(whole)
         };
 
-        self.private_patch = take_private(&mut self.patch);
-        if let Some(patches) = &mut self.patches {
+        self.judgement.private_patch = take_private(&mut self.judgement.patch);
+        if let Some(patches) = &mut self.judgement.patches {
             patches.private_autoscaler = take_private(&mut patches.autoscaler);
         }
 
-        [self.request, self.minimum] = self.sizes().map_or_default(Sizes::parts);
-        if let Some(need) = &mut self.need {
+        if let Some(need) = &mut self.judgement.need {
             need.requests.clear();
         }
         self
@@ -300,14 +354,18 @@ impl Row {
     /// The order of the table: proposals that are worse or changes that did harm, overloaded workloads by their overload, and the others by their savings.
     pub(crate) fn order(&self, other: &Self) -> Ordering {
         let overload = |row: &Self| {
-            let today = row.today.as_ref().filter(|_| row.overloaded);
+            let today = row
+                .judgement
+                .today
+                .as_ref()
+                .filter(|_| row.judgement.overloaded);
             today.map_or(0, |today| today.overload_seconds)
         };
         let key = |row: &Self| {
             (
-                row.outcome != Outcome::Worse && !row.has_harmful_change(),
+                row.judgement.outcome != Outcome::Worse && !row.has_harmful_change(),
                 -overload(row),
-                row.outcome,
+                row.judgement.outcome,
             )
         };
 
@@ -318,12 +376,16 @@ impl Row {
 
     /// Comparable between rows; negative if the change costs more.
     pub(crate) fn saving(&self) -> f64 {
-        self.cost.map_or(0.0, Cost::saving)
+        self.judgement.cost.map_or(0.0, Cost::saving)
     }
 
     /// The same in hours of its own pods of today.
     pub(crate) fn saved_hours(&self) -> f64 {
-        let both = self.today.as_ref().zip(self.changed.as_ref());
+        let both = self
+            .judgement
+            .today
+            .as_ref()
+            .zip(self.judgement.changed.as_ref());
         both.map_or(0.0, |(today, changed)| {
             today.weighted_hours() - changed.weighted_hours()
         })

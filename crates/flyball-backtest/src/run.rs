@@ -8,13 +8,16 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
-use flyball_advice::study::sizes::service::Service;
+use flyball_advice::case::goal::Allowances;
+use flyball_advice::case::record::Record;
 use flyball_api::time;
 use flyball_client::prometheus::{Prometheus, QueryError};
 use flyball_clock::Clock;
 use flyball_cluster::client::Cluster;
 use flyball_explain::input::export::messages::without_secrets;
 use flyball_explain::input::unread::unread_resource;
+use flyball_manifest::scaled_workload::container::WorkloadContainer;
+use flyball_manifest::scaled_workload::{ObjectSource, ScaledWorkload};
 use flyball_scenario::scenario::Controller;
 use flyball_scenario::scenario::unit::Seconds;
 use flyball_sim::figures::yardstick::Yardstick;
@@ -31,9 +34,11 @@ use crate::read::inventory::Inventory;
 use crate::read::missing::{Missing, missing};
 use crate::read::query::{CPU, CpuRate, Queries};
 use crate::read::range::{Grid, Ranges};
+use crate::read::sizing::SizingRecord;
 use crate::read::{Reader, Unread};
+use crate::record::with_past;
 use crate::resume::Finished;
-use crate::sizes::with_record;
+use crate::row::Judgement;
 use crate::subject::{self, Subject};
 use crate::total::Total;
 use crate::{BacktestError, Outcome, Report, Row, cluster};
@@ -42,6 +47,9 @@ use crate::{BacktestError, Outcome, Report, Row, cluster};
 /// the full search doubles the work of Prometheus. In a larger cluster, the time limit of that search already prevents this.
 const KEPT_MAX: usize = 100;
 const KEPT_STEPS_MAX: usize = 40 * 20_160;
+
+/// The times at which a run is compared with an interrupted one.
+const FINGERPRINT_STEPS: usize = 8;
 
 /// What a backtest is asked.
 #[derive(Clone, Debug, Default)]
@@ -64,10 +72,12 @@ pub struct Options {
     pub peak_percent: Option<i64>,
     /// What overload is, and what pods cost.
     pub yardstick: Yardstick,
-    /// How much longer the overload of a proposal may be.
-    pub more_overload: Duration,
-    /// How many more pod-hours it may have, in percent.
-    pub more_cost_percent: f64,
+    /// What a proposal may do.
+    pub allowed: Allowances,
+    /// Where the objects come from.
+    pub source: ObjectSource,
+    /// The flags with which another run reads the same files, cluster and Prometheus.
+    pub source_flags: Vec<String>,
     /// Replay so many times the recorded load, and only advise the maximum for it.
     pub load_factor: Option<f64>,
     /// The flags with which kubectl reaches the same cluster.
@@ -116,8 +126,17 @@ struct Recorded {
     past: Past,
     /// The jobs of its queue if that has a counter. The error says why there can be no advice.
     jobs: Result<Option<Jobs>, String>,
-    /// What the rules for sizes read.
-    service: Option<Service>,
+    workload: ScaledWorkload,
+    proposed_workload: Option<ScaledWorkload>,
+    record: Record,
+    /// The error of a query for that record.
+    failed_query: Option<String>,
+}
+
+/// Why one subject has no record.
+struct NoRecord {
+    why: String,
+    is_failed_query: bool,
 }
 
 impl Backtest {
@@ -131,28 +150,31 @@ impl Backtest {
     ) -> Result<Self, BacktestError> {
         options.has_several_queues = subjects.iter().filter(|it| may_have_queue(it)).count() > 1;
 
-        let cache = options.cache.as_deref();
-        let mut finished = Finished::open(cache, &options.identity, options.until);
-        let length = options.length.as_secs() as i64;
+        let (mut finished, inventory, grid) = loop {
+            let mut finished =
+                Finished::open(options.cache.as_deref(), &options.identity, options.until);
+            let (inventory, grid) =
+                match inventory(&client, &subjects, &options, finished.until).await {
+                    Ok(found) => found,
+                    Err(error @ BacktestError::Query(_)) => return Err(error),
+                    Err(error) => {
+                        finished.close();
+                        return Err(error);
+                    }
+                };
 
-        let namespace = subjects.first().map_or("default", Subject::namespace);
-        let time = finished.until - length..finished.until;
-        let inventory = match Inventory::take(&client, &options.labels, namespace, time).await {
-            Ok(inventory) => inventory,
-            Err(error @ BacktestError::Query(_)) => return Err(error),
-            Err(error) => {
-                finished.close();
-                return Err(error);
+            if options.cache.is_none()
+                || finished.is_for_data(
+                    fingerprint(&client, &inventory, grid, &subjects)
+                        .await?
+                        .as_deref(),
+                )
+            {
+                break (finished, inventory, grid);
             }
-        };
-
-        // Query frontends keep results for times that are multiples of the step.
-        let step = inventory.step;
-        let count = (length / step).max(1);
-        let grid = Grid {
-            start: (finished.until / step - count) * step,
-            step,
-            count: count as usize,
+            if !finished.close() {
+                options.cache = None;
+            }
         };
 
         let mut nodes = None;
@@ -197,8 +219,20 @@ impl Backtest {
         let mut results = stream::iter(work).buffer_unordered(source.options.parallel.max(1));
         while let Some((made, subject, row)) = results.next().await {
             // What could not be read is tried again by the next run.
-            let made = made?.inspect(|made| self.finished.add(subject, made));
-            *row = Some(made.unwrap_or_else(|why| Row::unknown(subject, why)));
+            *row = Some(match made? {
+                Ok(made) if made.failed_query.is_some() => made,
+                Ok(made) => {
+                    self.finished.add(subject, &made);
+                    made
+                }
+                Err(NoRecord {
+                    why,
+                    is_failed_query,
+                }) => Row {
+                    failed_query: is_failed_query.then(|| why.clone()),
+                    ..Row::without_replay(subject, Judgement::new(Outcome::Unknown, why))
+                },
+            });
             done.fetch_add(1, Ordering::Relaxed);
         }
         Ok(())
@@ -235,14 +269,13 @@ impl Backtest {
             let search =
                 move |judge: &Judge<'_>| judge.row(&Effort::Full(&|| clock.elapsed() < deadline));
             let made = self.source.judge(subject, cpu_rate(row), search).await?;
-            if let Some(made) = made.ok().filter(|made| made.searched) {
-                // Both results were judged on other days than the search used, so the quick
-                // search can have the larger gain.
-                if made.gain >= row.gain {
-                    *row = made;
-                }
-                row.searched = true;
-                self.finished.add(subject, row);
+            // If its record can't be read again, the result of the quick search stands.
+            if let Some(made) = made
+                .ok()
+                .filter(|made| made.judgement.searched && made.failed_query.is_none())
+            {
+                self.finished.add(subject, &made);
+                *row = made;
             }
 
             done.fetch_add(1, Ordering::Relaxed);
@@ -257,12 +290,13 @@ impl Backtest {
         mut take: impl FnMut(&Row, Result<Value, String>) -> Result<(), E>,
     ) -> Result<(), E> {
         for (subject, row) in &self.subjects {
-            let Some(row) = row.as_ref().filter(|row| row.today.is_some()) else {
+            let Some(row) = row.as_ref().filter(|row| row.judgement.today.is_some()) else {
                 continue;
             };
-            let scenario = |judge: &Judge<'_>| judge.today().map(|model| model.scenario());
+            let scenario =
+                |judge: &Judge<'_>| judge.replay().map(|replayed| replayed.model.scenario());
             let made = self.source.judge(subject, cpu_rate(row), scenario).await?;
-            take(row, made.flatten())?;
+            take(row, made.map_err(|missing| missing.why).flatten())?;
         }
         Ok(())
     }
@@ -296,11 +330,72 @@ impl Backtest {
     }
 }
 
+/// What Prometheus has for the time that ends at `until`, and the steps of that time.
+async fn inventory(
+    client: &Prometheus,
+    subjects: &[Subject],
+    options: &Options,
+    until: i64,
+) -> Result<(Inventory, Grid), BacktestError> {
+    let length = options.length.as_secs() as i64;
+    let namespace = subjects.first().map_or("default", Subject::namespace);
+    let inventory =
+        Inventory::take(client, &options.labels, namespace, until - length..until).await?;
+
+    // Query frontends keep results for times that are multiples of the step.
+    let step = inventory.step;
+    let count = (length / step).max(1);
+    Ok((
+        inventory,
+        Grid {
+            start: (until / step - count) * step,
+            step,
+            count: count as usize,
+        },
+    ))
+}
+
+/// A few recorded values of the first subject; `None` if they can't be read. They leave out the end, where late samples can still arrive.
+async fn fingerprint(
+    client: &Prometheus,
+    inventory: &Inventory,
+    grid: Grid,
+    subjects: &[Subject],
+) -> Result<Option<String>, QueryError> {
+    let Some(subject) = subjects.first() else {
+        return Ok(None);
+    };
+    let few = Grid {
+        step: grid.step * grid.count.div_ceil(FINGERPRINT_STEPS) as i64,
+        count: FINGERPRINT_STEPS.min(grid.count),
+        ..grid
+    };
+
+    match Ranges::new(client, inventory.replicas, few)
+        .together(&Queries::new(subject, &inventory.place).fingerprints())
+        .await
+    {
+        Ok(values) => Ok(Some(format!("{values:?}"))),
+        Err(error) if ends_the_run(&error) => Err(error),
+        Err(_) => Ok(None),
+    }
+}
+
+/// Whether an error would also hit the queries of all other subjects.
+const fn ends_the_run(error: &QueryError) -> bool {
+    matches!(
+        error,
+        QueryError::Unreachable(_) | QueryError::Denied(_) | QueryError::Busy(_)
+    )
+}
+
 /// How much a full search may gain for a row; `None` if there is nothing to search.
 fn promise(row: &Row) -> Option<(u64, u64)> {
-    let is_open = !row.searched && matches!(row.outcome, Outcome::Change | Outcome::Keep);
-    let today = row.today.as_ref().filter(|_| is_open)?;
-    Some(((row.gain * 10.0) as u64, today.pod_hours as u64))
+    let is_open = !row.judgement.searched
+        && row.failed_query.is_none()
+        && matches!(row.judgement.outcome, Outcome::Change | Outcome::Keep);
+    let today = row.judgement.today.as_ref().filter(|_| is_open)?;
+    Some(((row.judgement.gain * 10.0) as u64, today.pod_hours as u64))
 }
 
 /// How the CPU of a row was read.
@@ -317,7 +412,7 @@ impl HistoryReader {
     async fn first_row(
         &self,
         subject: &Arc<Subject>,
-    ) -> Result<Result<Row, String>, BacktestError> {
+    ) -> Result<Result<Row, NoRecord>, BacktestError> {
         let quick = |judge: &Judge<'_>| judge.row(&Effort::Quick);
         let first = self.judge(subject, CpuRate::Latest, quick).await?;
 
@@ -326,7 +421,7 @@ impl HistoryReader {
             self.inventory.has(CPU) && metrics.iter().any(|it| it.source == MetricType::Cpu);
         let is_misfit = first
             .as_ref()
-            .is_ok_and(|row| row.outcome == Outcome::NoFit);
+            .is_ok_and(|row| row.judgement.outcome == Outcome::NoFit);
         if !(is_misfit && reads_cpu) {
             return Ok(first);
         }
@@ -343,14 +438,22 @@ impl HistoryReader {
         subject: &Arc<Subject>,
         cpu_rate: CpuRate,
         work: impl FnOnce(&Judge<'_>) -> T + Send + 'static,
-    ) -> Result<Result<T, String>, BacktestError> {
+    ) -> Result<Result<T, NoRecord>, BacktestError> {
         let recorded = match self.recorded(subject, cpu_rate).await {
             Ok(recorded) => recorded,
-            Err(Unread::Missing(why)) => return Ok(Err(why)),
-            Err(Unread::Query(
-                error @ (QueryError::Unreachable(_) | QueryError::Denied(_) | QueryError::Busy(_)),
-            )) => return Err(error.into()),
-            Err(Unread::Query(error)) => return Ok(Err(without_secrets(&error.to_string()))),
+            Err(Unread::Missing(why)) => {
+                return Ok(Err(NoRecord {
+                    why,
+                    is_failed_query: false,
+                }));
+            }
+            Err(Unread::Query(error)) if ends_the_run(&error) => return Err(error.into()),
+            Err(Unread::Query(error)) => {
+                return Ok(Err(NoRecord {
+                    why: without_secrets(&error.to_string()),
+                    is_failed_query: true,
+                }));
+            }
         };
 
         let options = self.options.clone();
@@ -359,15 +462,19 @@ impl HistoryReader {
             work(&Judge {
                 subject: &recorded.subject,
                 past: &recorded.past,
-                service: recorded.service.as_ref(),
+                workload: &recorded.workload,
+                proposed_workload: recorded.proposed_workload.as_ref(),
+                record: &recorded.record,
+                failed_query: recorded.failed_query.as_deref(),
                 jobs: jobs.map(Option::as_ref).map_err(String::as_str),
                 options: &options,
                 cpu_rate,
             })
         });
-        Ok(done
-            .await
-            .map_err(|why| format!("its simulation has failed: {why}")))
+        Ok(done.await.map_err(|why| NoRecord {
+            why: format!("its simulation has failed: {why}"),
+            is_failed_query: false,
+        }))
     }
 
     /// From memory, if it was kept.
@@ -404,7 +511,7 @@ impl HistoryReader {
             inventory: &self.inventory,
             cpu_rate,
         };
-        let template = subject.admitted_pod(&subject.request_policies);
+        let template = subject.admitted_pod();
         let mut more = more.unwrap_or_default();
 
         let queue = Queue::of(subject, &self.options);
@@ -423,13 +530,16 @@ impl HistoryReader {
         }
 
         let mut record = reader.read(&present, &more, &template).await?;
-        let mut pods = Vec::new();
-        if let Some(live) = &self.cluster {
-            let read = cluster::pods(live, subject).await;
-            pods = read.unwrap_or_else(|_| vec![unread_resource("pods")]);
+        let mut live = Vec::new();
+        if let Some(cluster) = &self.cluster {
+            live = cluster::pods(cluster, subject)
+                .await
+                .unwrap_or_else(|_| vec![unread_resource("pods")]);
+            live.extend(cluster::config_maps(cluster, subject).await);
         }
         if record.startups.is_empty() {
-            record.startups = subject::startups(&pods);
+            record.startups =
+                subject::startups(live.iter().filter(|object| object["kind"] == "Pod"));
         }
         if record.startups.is_empty() {
             record.startups.clone_from(&subject.startups);
@@ -444,33 +554,43 @@ impl HistoryReader {
             (Past::of(record, &template), queue.map(|_| None))
         };
 
-        let mut recorded = Recorded {
-            subject: subject.clone(),
-            cpu_rate,
-            past,
-            jobs,
-            service: None,
+        let (workload, proposed_workload) =
+            subject.scaled_workloads(&live, self.options.source, &past.pod);
+        let container = workload.main().map(WorkloadContainer::name);
+        let SizingRecord {
+            mut record,
+            failed_query,
+        } = match container.filter(|_| self.options.load_factor.is_none()) {
+            Some(container) => {
+                reader
+                    .sizing(container, past.pod.containers().count() > 1)
+                    .await?
+            }
+            None => SizingRecord::default(),
         };
-        let past = &recorded.past;
-
-        let Some(service) = subject
-            .service(&pods)
-            .filter(|_| self.options.load_factor.is_none())
-        else {
-            return Ok(recorded);
-        };
-        let mut record = reader
-            .sizing(service.container(), past.pod.containers().count() > 1)
-            .await?;
 
         // The load of a container's metric is only that of this container.
         if present
             .iter()
-            .any(|it| it.source == MetricType::Cpu && !it.container.is_empty())
+            .any(|metric| metric.source == MetricType::Cpu && !metric.container.is_empty())
         {
             record.main_share = Some(1.0);
         }
-        recorded.service = Some(with_record(service, record, &subject.hpa, past, cpu_rate));
-        Ok(recorded)
+        Ok(Recorded {
+            subject: subject.clone(),
+            cpu_rate,
+            record: with_past(
+                record,
+                &past,
+                &subject.hpa,
+                container.unwrap_or_default(),
+                cpu_rate,
+            ),
+            past,
+            jobs,
+            workload,
+            proposed_workload,
+            failed_query,
+        })
     }
 }

@@ -3,7 +3,6 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use flyball_advice::study::sizes::service::{REQUEST_POLICIES, Service};
 use flyball_api::autoscaling::{self, TWIN};
 use flyball_api::metric_kind::kind::{METRIC_KIND, MetricKind};
 use flyball_api::options::scale_down::MANAGE_SCALE_DOWN;
@@ -18,10 +17,16 @@ use flyball_manifest::change::owner::ControllingOwner;
 use flyball_manifest::keda::{Operator, SCALED_OBJECT, ScaledObject};
 use flyball_manifest::objects::AUTOSCALER;
 use flyball_manifest::resolve::{Entry, Resolved};
+use flyball_manifest::scaled_workload::{
+    AutoscalerObjects, ObjectSource, ScaledWorkload, WorkloadObjects,
+};
 use flyball_scenario::scenario::of_manifests::shown::{Shown, drop_ignored_options};
 use flyball_workloads::object::text;
 use serde::Serialize;
 use serde_json::{Value, json};
+
+/// The kinds that decide which requests a pod may have. The last marks a resource that can't be listed.
+const REQUEST_POLICIES: [&str; 3] = ["LimitRange", "VerticalPodAutoscaler", "UnreadResource"];
 
 /// An autoscaler to test.
 #[derive(Clone, Debug, PartialEq, Serialize)]
@@ -34,7 +39,7 @@ pub struct Subject {
     pub(crate) workload: Value,
     /// The API version, the kind and the name of the object that has that `spec`.
     pub(crate) template: Value,
-    /// The pods of its namespace that were read. If that has a quota, also the quotas, the workloads and their autoscalers.
+    /// The pods and ConfigMaps of its namespace that were read. If that has a quota, also the quotas, the workloads and their autoscalers.
     #[serde(skip)]
     neighbours: Arc<Vec<Value>>,
     #[serde(skip)]
@@ -79,66 +84,117 @@ impl Subject {
     /// `default`, an autoscaler is in the namespace of its target.
     pub fn all(objects: &[Value], namespace: &str) -> Vec<Self> {
         let mut subjects = Self::of_index(&index(objects, namespace), namespace);
-        Self::add_surroundings(&mut subjects, objects);
+        Self::add_surroundings(&mut subjects, &Vec::from_iter(objects));
         subjects
     }
 
-    fn add_surroundings(subjects: &mut [Self], objects: &[Value]) {
-        let is_policy = |it: &&Value| REQUEST_POLICIES.contains(&text(it, "/kind"));
-        let policies: Vec<_> = objects.iter().filter(is_policy).collect();
+    /// The subjects are sorted by their namespace.
+    fn add_surroundings(subjects: &mut [Self], objects: &[&Value]) {
+        let is_policy = |object: &&Value| REQUEST_POLICIES.contains(&text(object, "/kind"));
 
         for group in subjects.chunk_by_mut(|one, next| one.namespace() == next.namespace()) {
             let namespace = group[0].namespace().to_owned();
-            let is_there = |it: &&Value| namespace_of(it, &namespace) == namespace;
+            let all: Vec<_> = objects
+                .iter()
+                .copied()
+                .filter(|object| namespace_of(object, &namespace) == namespace)
+                .collect();
+            let has_quota = all.iter().any(|object| object["kind"] == "ResourceQuota");
 
-            let all = objects.iter().filter(is_there);
-            let has_quota = all.clone().any(|it| it["kind"] == "ResourceQuota");
-            let neighbours = all.filter(|it| {
-                it["kind"] == "Pod"
-                    || has_quota && !is_policy(it) && QuotaRoom::KINDS.contains(&text(it, "/kind"))
-            });
-            let neighbours = Arc::new(neighbours.cloned().collect::<Vec<_>>());
+            let is_neighbour = |object: &&Value| match text(object, "/kind") {
+                "Pod" | "ConfigMap" => true,
+                kind => has_quota && !is_policy(object) && QuotaRoom::KINDS.contains(&kind),
+            };
+            let neighbours = Arc::new(
+                all.iter()
+                    .copied()
+                    .filter(is_neighbour)
+                    .cloned()
+                    .collect::<Vec<_>>(),
+            );
+            let policies: Vec<_> = all.into_iter().filter(is_policy).collect();
 
             for subject in group {
-                let own = policies.iter().copied().filter(is_there).filter(|policy| {
-                    let target = policy["spec"]["targetRef"]["name"].as_str();
-                    target.is_none_or(|name| name == subject.target().1)
-                });
-                subject.request_policies = own.cloned().collect();
+                let is_own = |policy: &&Value| {
+                    policy["spec"]["targetRef"]["name"]
+                        .as_str()
+                        .is_none_or(|name| name == subject.target().1)
+                };
+                subject.request_policies =
+                    policies.iter().copied().filter(is_own).cloned().collect();
                 subject.neighbours = neighbours.clone();
             }
         }
     }
 
-    /// What the rules for sizes read; `None` if its pods have no container. `more` are further objects, such as its pods.
-    pub(crate) fn service(&self, more: &[Value]) -> Option<Service> {
-        self.service_with(self, self.neighbours.iter().chain(more))
+    /// Its workload as the rules see it, and the same with the proposed manifests. The `live` objects are its pods and ConfigMaps.
+    pub(crate) fn scaled_workloads(
+        &self,
+        live: &[Value],
+        source: ObjectSource,
+        recorded_pod: &AdmittedPod,
+    ) -> (ScaledWorkload, Option<ScaledWorkload>) {
+        let today = self.with_objects(live.iter(), source, |objects| {
+            ScaledWorkload::new(WorkloadObjects {
+                recorded_pod: Some(recorded_pod),
+                ..objects
+            })
+        });
+        let config_maps = live.iter().filter(|object| object["kind"] == "ConfigMap");
+        let proposed = self.proposal.as_ref().map(|proposal| {
+            proposal.with_objects(config_maps, source, |objects| today.after_edit(objects))
+        });
+        (today, proposed)
     }
 
-    /// The same for its proposal, which has no pods yet.
-    pub(crate) fn proposed_service(&self) -> Option<Service> {
-        let others = self.neighbours.iter().filter(|it| it["kind"] != "Pod");
-        self.service_with(self.proposal.as_deref()?, others)
-    }
-
-    fn service_with<'o>(
+    fn with_objects<'o>(
         &'o self,
-        form: &Self,
-        others: impl Iterator<Item = &'o Value>,
-    ) -> Option<Service> {
-        let target = &form.hpa["spec"]["scaleTargetRef"];
+        live: impl Iterator<Item = &'o Value>,
+        source: ObjectSource,
+        parse: impl FnOnce(WorkloadObjects<'_>) -> ScaledWorkload,
+    ) -> ScaledWorkload {
+        let target = &self.hpa["spec"]["scaleTargetRef"];
         let metadata = json!({"name": target["name"], "namespace": self.namespace()});
-        let workload = json!({"kind": target["kind"], "metadata": metadata, "spec": form.workload});
 
-        let others: Vec<_> = others.chain(&self.request_policies).cloned().collect();
-        Service::of(&form.hpa, &workload, &others)
+        parse(WorkloadObjects {
+            workload: &json!({"kind": target["kind"], "metadata": metadata, "spec": self.workload}),
+            autoscaler: Some(AutoscalerObjects {
+                manifest: &self.manifest,
+                hpa: &self.hpa,
+            }),
+            others: &self
+                .neighbours
+                .iter()
+                .chain(&self.request_policies)
+                .chain(live)
+                .collect::<Vec<_>>(),
+            source,
+            recorded_pod: None,
+        })
     }
 
     /// The autoscalers that `proposal` changes or names, each with its proposed form. An autoscaler that exists only there has an obstacle.
     pub fn proposed(objects: &[Value], proposal: &[Value], namespace: &str) -> Vec<Self> {
         let mut all = index(objects, namespace);
-        let changes = index(proposal, namespace);
         let present = Self::of_index(&all, namespace);
+
+        // Applying a manifest leaves the status, such as the used part of a quota.
+        let with_status = |(key, proposed): ([String; 3], &Value)| {
+            let mut applied = proposed.clone();
+            if let Some(status) = all
+                .get(&key)
+                .and_then(|present| present.get("status"))
+                .filter(|_| applied["kind"] != AUTOSCALER)
+            {
+                applied["status"] = status.clone();
+            }
+            applied
+        };
+        let applied: Vec<_> = index(proposal, namespace)
+            .into_iter()
+            .map(with_status)
+            .collect();
+        let changes = index(&applied, namespace);
         let named = Self::of_index(&changes, namespace);
 
         for one in &named {
@@ -164,7 +220,20 @@ impl Subject {
 
         let proposed = Self::of_index(&all, namespace).into_iter();
         let mut subjects: Vec<_> = proposed.filter_map(pair).collect();
-        Self::add_surroundings(&mut subjects, objects);
+        Self::add_surroundings(&mut subjects, &Vec::from_iter(objects));
+
+        // The present pods don't have the proposed template.
+        let after: Vec<_> = all
+            .values()
+            .copied()
+            .filter(|object| object["kind"] != "Pod")
+            .collect();
+        for proposal in subjects
+            .iter_mut()
+            .filter_map(|subject| subject.proposal.as_deref_mut())
+        {
+            Self::add_surroundings(std::slice::from_mut(proposal), &after);
+        }
         subjects
     }
 
@@ -332,9 +401,12 @@ impl Subject {
         &self.workload["template"]["spec"]
     }
 
-    /// The pod of its template, with the defaults of the LimitRanges among these objects.
-    pub(crate) fn admitted_pod(&self, policies: &[Value]) -> AdmittedPod {
-        let ranges = policies.iter().filter(|it| it["kind"] == "LimitRange");
+    /// The pod of its template, with the defaults of the LimitRanges.
+    pub(crate) fn admitted_pod(&self) -> AdmittedPod {
+        let ranges = self
+            .request_policies
+            .iter()
+            .filter(|it| it["kind"] == "LimitRange");
         AdmittedPod::of_template(&json!({"spec": self.workload}), ranges)
     }
 

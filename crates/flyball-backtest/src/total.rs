@@ -2,7 +2,6 @@
 
 use std::collections::BTreeMap;
 
-use flyball_advice::study::sizes::Hold;
 use serde::Serialize;
 
 use crate::cost::Cost;
@@ -53,7 +52,8 @@ pub(crate) struct Sum {
 /// What one rule keeps from being saved.
 #[derive(Clone, Debug, Serialize)]
 pub(crate) struct HeldBack {
-    pub rule: Hold,
+    /// Its id.
+    pub rule: String,
     pub autoscalers: usize,
     /// An upper limit, in the unit by which costs are compared.
     #[serde(skip)]
@@ -61,16 +61,19 @@ pub(crate) struct HeldBack {
 }
 
 fn held_back(rows: &[Row]) -> Vec<HeldBack> {
-    let mut all = BTreeMap::<Hold, HeldBack>::new();
+    let mut all = BTreeMap::<&str, HeldBack>::new();
 
-    for (sizes, cost) in rows.iter().filter_map(|row| row.sizes().zip(row.cost)) {
+    for (sizes, cost) in rows
+        .iter()
+        .filter_map(|row| row.sizes().zip(row.judgement.cost))
+    {
         let per_hour = cost.before.weight / sizes.before.weighted_pod_hours.max(0.1);
         let mut counted = Vec::new();
 
         for held in sizes.held.iter().filter(|it| it.withheld_hours > 0.0) {
-            let rule = held.rule;
-            let sum = all.entry(rule).or_insert(HeldBack {
-                rule,
+            let rule = held.rule.as_str();
+            let sum = all.entry(rule).or_insert_with(|| HeldBack {
+                rule: rule.to_owned(),
                 autoscalers: 0,
                 weight: 0.0,
             });
@@ -99,9 +102,12 @@ impl Total {
     pub(crate) fn of(rows: &[Row], peak: Option<Peak>) -> Self {
         let mut saved = Sum::default();
         let mut added = Sum::default();
-        let changes = rows
-            .iter()
-            .filter_map(|row| row.today.as_ref().zip(row.changed.as_ref()));
+        let changes = rows.iter().filter_map(|row| {
+            row.judgement
+                .today
+                .as_ref()
+                .zip(row.judgement.changed.as_ref())
+        });
         for (today, changed) in changes {
             let extra = changed.weighted_hours() - today.weighted_hours();
             let sum = match extra {
@@ -122,12 +128,15 @@ impl Total {
 
         let hours = rows
             .iter()
-            .filter_map(|row| Some(row.today.as_ref()?.pod_hours));
-        let is_unknown = |row: &&Row| row.outcome >= Outcome::NoAdvice;
+            .filter_map(|row| Some(row.judgement.today.as_ref()?.pod_hours));
+        let is_unknown = |row: &&Row| row.judgement.outcome >= Outcome::NoAdvice;
 
-        let cost = rows.iter().filter_map(|row| row.cost).sum();
+        let cost = rows.iter().filter_map(|row| row.judgement.cost).sum();
         let mut namespaces = BTreeMap::<String, Cost>::new();
-        for (row, cost) in rows.iter().filter_map(|row| Some((row, row.cost?))) {
+        for (row, cost) in rows
+            .iter()
+            .filter_map(|row| Some((row, row.judgement.cost?)))
+        {
             let sum = namespaces.entry(row.namespace.clone()).or_default();
             *sum = [*sum, cost].into_iter().sum();
         }
@@ -142,7 +151,7 @@ impl Total {
             held_back: held_back(rows),
             peak,
             past_changes: PastChanges::of(rows),
-            overloaded: rows.iter().filter(|row| row.overloaded).count(),
+            overloaded: rows.iter().filter(|row| row.judgement.overloaded).count(),
             unknown: rows.iter().filter(is_unknown).count(),
         }
     }

@@ -30,6 +30,7 @@ pub mod objects;
 pub mod old_deployment;
 pub mod partial;
 pub mod resolve;
+pub mod scaled_workload;
 pub mod schema;
 pub mod source;
 mod stream;

@@ -5,7 +5,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use flyball_advice::study::backlog::FixedBacklog;
+use flyball_advice::case::backlog::FixedBacklog;
 use flyball_api::json::items;
 use flyball_manifest::{Problem, yaml};
 use flyball_scenario::output::report::{Report, SyncReport};

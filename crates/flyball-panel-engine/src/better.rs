@@ -1,19 +1,18 @@
 //! Gives the inputs of `flyball tune` to its search, and returns the result as changes that the web UI can show, with patches for the user's
 //! manifests. It decides nothing itself.
 
+use flyball_advice::advice::sizes::{Sizes, UNSEEN};
+use flyball_advice::advice::{Advice, Request, Tradeoffs, advise, note_on_levers};
+use flyball_advice::case::Case;
+use flyball_advice::case::goal::{Goal, SEEDS};
+use flyball_advice::case::scenarios::Scenarios;
 use flyball_advice::load_facts::LoadFacts;
 use flyball_advice::selection::full_name;
-use flyball_advice::study::levers::note_on_levers;
-use flyball_advice::study::sizes::service::Service;
-use flyball_advice::study::sizes::{Sizes, UNSEEN};
-use flyball_advice::study::start::Start;
-use flyball_advice::study::verdict::Verdict;
-use flyball_advice::study::{Fields, Goal, SEEDS, Study};
+use flyball_advice::{Fields, Start};
 use flyball_api::InputError;
 use flyball_api::json::items;
 use flyball_manifest::change::{Change, patched};
 use flyball_manifest::objects::Object;
-use flyball_manifest::resolve::Resolved;
 use flyball_scenario::scenario::Scenario;
 use flyball_scenario::scenario::load_argument::doubts::UnitDoubt;
 use flyball_scenario::scenario::read::Document;
@@ -67,7 +66,8 @@ pub(crate) enum AdviceResponse {
 #[derive(Debug, Serialize)]
 pub(crate) struct Found {
     /// As `advice` of `flyball tune -o json`.
-    verdict: Verdict,
+    #[serde(rename = "verdict")]
+    advice: Advice,
     /// The advice, as `flyball tune` words it.
     sentence: String,
     /// Each changed field in a few words, with what it gains.
@@ -152,42 +152,43 @@ fn found(
     }
     let today = Today::new(question, &background, written)?;
 
-    let scenarios = std::slice::from_ref(&today.scenario);
-    let study = Study::of_scenarios(scenarios, &today.goal()).map_err(InputError::new)?;
-    let mut verdict = tried(&study, go_on).ok_or("the search was stopped")?;
-    verdict.levers = study.levers();
+    let scenarios = Scenarios {
+        all: std::slice::from_ref(&today.scenario),
+        document: today.document.value(),
+        objects: today.objects,
+        is_from_cluster: false,
+        facts: &today.loads,
+    };
+    let case = Case::of_scenarios(scenarios, today.goal()).map_err(InputError::new)?;
 
-    let others: Vec<_> = background.objects.iter().map(Object::whole).collect();
-    let pods = today.loads.pods.as_deref();
-    if let Some(service) = Service::of_scenario(today.manifests(), &others, pods) {
-        study.size(&mut verdict, &service);
-    }
-    // A link lacks what can forbid them, such as the recorded replicas or a VerticalPodAutoscaler.
-    if today.is_from_link() {
-        verdict.sizes = None;
-    }
-    verdict.contradiction.clone_from(&today.loads.contradiction);
-
-    today.described(verdict)
+    today.described(advice(&case, go_on).ok_or("the search was stopped")?)
 }
 
-/// The verdict on the autoscaler's settings; `None` if `go_on` has ended the search.
-fn tried(study: &Study, go_on: &mut dyn FnMut(u8) -> bool) -> Option<Verdict> {
-    let candidates = study.usual_candidates();
+/// `None` if `go_on` has ended the search.
+fn advice(case: &Case, go_on: &mut dyn FnMut(u8) -> bool) -> Option<Advice> {
+    let candidates = case.usual_candidates();
     let mut reported = 0;
     let mut goes_on = go_on(0);
 
-    let verdict = goes_on.then(|| {
-        study.search(candidates, &mut |count| {
-            let percent = (count.min(candidates) * TRIED_PERCENT / candidates.max(1)) as u8;
-            if goes_on && percent > reported {
-                reported = percent;
-                goes_on = go_on(percent);
-            }
-            goes_on
-        })
+    let advice = goes_on.then(|| {
+        advise(
+            case,
+            Request {
+                candidates,
+                tradeoffs: Tradeoffs::All,
+                has_levers: true,
+            },
+            &mut |count| {
+                let percent = (count.min(candidates) * TRIED_PERCENT / candidates.max(1)) as u8;
+                if goes_on && percent > reported {
+                    reported = percent;
+                    goes_on = go_on(percent);
+                }
+                goes_on
+            },
+        )
     });
-    verdict.filter(|_| goes_on && go_on(TRIED_PERCENT as u8))
+    advice.filter(|_| goes_on && go_on(TRIED_PERCENT as u8))
 }
 
 impl<'q> Today<'q> {
@@ -249,18 +250,14 @@ impl<'q> Today<'q> {
 
     /// That of `flyball tune` without flags. The controls are like `--set`.
     fn goal(&self) -> Goal {
-        let scalers = Resolved::of_objects(self.objects).scalers;
-        let manifest = scalers
-            .get(self.workload)
-            .map(|it| &self.objects[it.manifest].value);
-
-        let mut goal = Goal::default();
-        goal.autoscaler = Some(full_name(&self.world.autoscalers[self.question.autoscaler]));
-        goal.yardstick = self.yardstick();
-        goal.seeds = SEEDS;
-        goal.start = self.loads.start;
-        goal.set_manifest(manifest.unwrap_or_else(|| &self.manifests()["hpa"]));
-        goal
+        Goal {
+            autoscaler: Some(full_name(&self.world.autoscalers[self.question.autoscaler])),
+            yardstick: self.yardstick(),
+            seeds: SEEDS,
+            // A link lacks what can forbid other sizes, such as the recorded replicas or a VerticalPodAutoscaler.
+            wants_sizes: !self.is_from_link(),
+            ..Goal::default()
+        }
     }
 
     fn yardstick(&self) -> Yardstick {
@@ -275,46 +272,46 @@ impl<'q> Today<'q> {
         yardstick
     }
 
-    fn described(&self, verdict: Verdict) -> Result<Found, InputError> {
+    fn described(&self, advice: Advice) -> Result<Found, InputError> {
         let advised =
-            (!verdict.set.is_empty()).then(|| self.setting(&verdict.set, None, &verdict.advised));
-        let sized = verdict.new_sizes().map(|sizes| {
-            let mut fields = verdict.set.clone();
+            (!advice.set.is_empty()).then(|| self.setting(&advice.set, None, &advice.advised));
+        let sized = advice.new_sizes().map(|sizes| {
+            let mut fields = advice.set.clone();
             fields.extend(sizes.fields());
             self.setting(&fields, Some(sizes), &sizes.usage)
         });
-        let others = verdict.points.iter();
-        let others = others.filter(|point| !point.set.is_empty() && point.set != verdict.set);
+        let others = advice.points.iter();
+        let others = others.filter(|point| !point.set.is_empty() && point.set != advice.set);
         let others = others.map(|point| {
-            let drawback = point.drawback();
+            let drawback = point.drawback.clone();
             self.setting(&point.set, None, &point.usage)
                 .map(|it| Setting { drawback, ..it })
         });
 
-        let saves = verdict.new_sizes().is_some_and(|it| it.cpu_limit.is_none());
-        let reasons = verdict.sizes.iter().flat_map(Sizes::reasons);
-        let levers = verdict.levers.iter();
+        let saves = advice.new_sizes().is_some_and(|it| it.cpu_limit.is_none());
+        let reasons = advice.sizes.iter().flat_map(Sizes::reasons);
+        let levers = advice.levers.iter();
         Ok(Found {
-            sentence: verdict.sentence(),
-            gains: verdict
+            sentence: advice.sentence(),
+            gains: advice
                 .changes
                 .iter()
                 .map(|it| (it.brief(), it.gain.clone()))
                 .collect(),
-            held_back: verdict.held_back(),
-            judged: [&verdict.judged.today, &verdict.judged.advised]
+            held_back: advice.held_back(),
+            judged: [&advice.judged.today, &advice.judged.advised]
                 .map(|it| Figures::of(it.clone())),
-            today: self.setting(&Fields::new(), None, &verdict.today)?,
+            today: self.setting(&Fields::new(), None, &advice.today)?,
             advised: advised.transpose()?,
             sized: sized.transpose()?,
             size_reasons: reasons.chain(saves.then(|| UNSEEN.to_owned())).collect(),
             is_from_link: self.is_from_link(),
             others: others.collect::<Result<_, _>>()?,
-            levers_note: note_on_levers(&verdict.levers),
+            levers_note: note_on_levers(&advice.levers),
             levers: levers
                 .map(|it| (it.what.clone(), Figures::of(it.usage.clone())))
                 .collect(),
-            verdict,
+            advice,
         })
     }
 

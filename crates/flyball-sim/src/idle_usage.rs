@@ -14,10 +14,9 @@ use crate::world::World;
 /// The lowest usage leaves out this percentage of the time. A record has dips, such as when pods are replaced.
 const DIPS_PERCENT: usize = 2;
 
-/// Lets each pod use by itself what today's pods use at their lowest. Only the rest of the load is shared. The new tables begin
+/// Lets each pod use by itself what the pods of the `replay` use at their lowest. Only the rest of the load is shared. The new tables begin
 /// `before` seconds before the start.
-pub fn make_lowest_usage_idle(world: &mut World, at: usize, before: Second) {
-    let replay = Replay::of(world, at, &[]);
+pub fn make_lowest_usage_idle(world: &mut World, at: usize, replay: &Replay, before: Second) {
     let spans = replay.pods();
     let ready = |second: Second| {
         let index = spans.partition_point(|(span, _)| span.end <= second);

@@ -80,10 +80,9 @@ pub fn count_at_maximum(
 }
 
 /// Counts, for each metric of the autoscaler with this index, the seconds of a run in which the load of the ready pods calls for a scale-up.
-pub fn count_beyond_tolerance(world: &World, at: usize, seconds: &mut [i64]) {
+pub fn count_beyond_tolerance(world: &World, at: usize, replay: &Replay, seconds: &mut [i64]) {
     let autoscaler = &world.autoscalers[at];
     let edge = 1.0 + Band::of(&autoscaler.policy).up;
-    let replay = Replay::of(world, at, &[]);
 
     for (index, demand) in Demand::all(autoscaler, &world.workloads[autoscaler.target]) {
         let metric = &autoscaler.policy.metrics[index];

@@ -108,6 +108,7 @@ const LONG_UNIT: &[&str] = &[
     "a_fault_at_any_operation_loses",
     "a_higher_minimum_is_no_saving_without",
     "a_watch_from_before_the_history",
+    "both_properties_hold_for_services_with",
     "clients_that_go_away_leave_no_memory",
     "collect::tests::own_trouble::",
     "collect::tests::same_verdict::",

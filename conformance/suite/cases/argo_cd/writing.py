@@ -103,7 +103,7 @@ def only_the_environment_of_the_cluster_gets_the_advice(cluster: Cluster) -> Non
     command = ["flyball", "backtest", "-A", "--since=47h", "--search-time=0s", f"--prometheus={PROMETHEUS_URL}"]
     rows = json.loads(cluster.tool(*command, "-ojson"))["autoscalers"]
     advice = next(row for row in rows if row["namespace"] == "shop")
-    advised = (advice["fields"]["spec.maxReplicas"], advice["request"]["to"])
+    advised = (advice["fields"]["spec.maxReplicas"], advice["sizes"]["request"]["to"])
     assert advised[0] > 3 and advised[1] != "500m", advice
 
     print(cluster.tool(*command, "--write", repository.folder))

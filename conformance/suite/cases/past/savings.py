@@ -162,7 +162,7 @@ def the_right_ones_get_a_minimum_that_blocks_no_drain(cluster: Cluster, step: in
 
     command = ["flyball", "backtest", "-A", "--lower-minimum", f"--prometheus={PROMETHEUS_URL}"]
     rows = json.loads(cluster.tool(*command, "-ojson"))["autoscalers"]
-    suggested = {row["name"]: (row.get("minimum") or {}).get("to") for row in rows}
+    suggested = {row["name"]: (row.get("sizes", {}).get("minimum") or {}).get("to") for row in rows}
     assert suggested == {service.name: service.expected for service in SERVICES}, json.dumps(rows)
 
     let_owner_read_all_but_budgets(cluster)

@@ -6,13 +6,12 @@ use std::sync::Arc;
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
 use flyball_scenario::scenario::Scenario;
 use flyball_sim::figures::Figures;
-use flyball_sim::figures::mean::mean_figures;
-use flyball_sim::run;
 use flyball_sim::world::World;
 
 use super::problem::Options;
 use super::score::{Pain, Score};
 use crate::error::TuneError;
+use crate::evaluate::all_figures;
 use crate::seeds::{depends_on_seed, seeded};
 use crate::selection::find;
 
@@ -75,12 +74,7 @@ impl Days {
     pub(crate) fn figures(&mut self, hpa: &HorizontalPodAutoscaler) -> Vec<Figures> {
         let days = self.worlds.iter_mut().map(|(world, at)| {
             world.autoscalers[*at] = world.autoscalers[*at].with(hpa.clone());
-            let mut all = if self.compares_periods {
-                mean_figures(world)
-            } else {
-                run::results(world)
-            };
-            all.swap_remove(*at)
+            all_figures(world, self.compares_periods).swap_remove(*at)
         });
         days.collect()
     }

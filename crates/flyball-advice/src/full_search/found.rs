@@ -11,9 +11,9 @@ use serde_json::{Error, Value};
 use super::front::Front;
 use super::problem::Problem;
 use super::score::{Pain, Score};
+use crate::advice::Advice;
+use crate::case::Case;
 use crate::knob::Setting;
-use crate::study::Study;
-use crate::study::verdict::Verdict;
 
 /// The version of this format. Later releases may add fields to a version, but don't change or
 /// remove any.
@@ -54,7 +54,7 @@ pub struct Header {
     pub runs: usize,
     /// The results of today's setting.
     pub today: Score,
-    /// The verdict of a study, if the points are its trade-offs.
+    /// The advice, if the points are its trade-offs.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     advice: Option<Value>,
 }
@@ -106,17 +106,17 @@ impl Header {
 }
 
 impl Found {
-    /// The trade-offs of a study in this format, with the whole verdict in the header.
-    pub fn of_verdict(problem: &Problem, study: &Study, verdict: &Verdict) -> Self {
+    /// The trade-offs of advice in this format, with the whole advice in the header.
+    pub fn of_advice(problem: &Problem, case: &Case, advice: &Advice) -> Self {
         let today = problem.score(&Setting::default());
-        let points = verdict.points.iter().map(|point| Point {
+        let points = advice.points.iter().map(|point| Point {
             set: point.set.clone(),
-            score: problem.score_of(&study.with(&point.set)),
+            score: problem.score_of(&case.hpa_with(&point.set)),
         });
         let header = Header {
-            rows: Some(verdict.points.len()),
-            advice: Some(serde_json::json!(verdict)),
-            ..Header::new(problem, WHOLE, verdict.tried, today)
+            rows: Some(advice.points.len()),
+            advice: Some(serde_json::json!(advice)),
+            ..Header::new(problem, WHOLE, advice.tried, today)
         };
         Self {
             header,

@@ -6,6 +6,11 @@ mod advice;
 mod scale_down;
 mod tuning;
 
+use flyball_advice::advice::{Advice, Request, Tradeoffs, advise};
+use flyball_advice::case::Case;
+use flyball_advice::case::goal::Goal;
+use flyball_advice::case::scenarios::Scenarios;
+use flyball_advice::load_facts::LoadFacts;
 use flyball_scenario::output::report::{AutoscalerReport, Report};
 use flyball_scenario::output::text;
 use flyball_scenario::output::text::Log;
@@ -312,4 +317,29 @@ fn a_service_waits_for_the_places_of_another_on_the_same_nodes() {
         spans.last().unwrap().pods.ready
     };
     assert_eq!((ready_at(540), ready_at(720)), (4, 10));
+}
+
+/// The case of a scenario with one workload, for the default goal.
+fn case(duration: &str, workload: Value) -> Case {
+    let (document, scenario) = read(duration, &[workload]);
+    let scenarios = Scenarios {
+        all: &[scenario],
+        document: document.value(),
+        objects: &[],
+        is_from_cluster: false,
+        facts: &LoadFacts::default(),
+    };
+    Case::of_scenarios(scenarios, Goal::default()).unwrap()
+}
+
+fn advice_for(case: &Case) -> Advice {
+    advise(
+        case,
+        Request {
+            candidates: 300,
+            tradeoffs: Tradeoffs::All,
+            has_levers: false,
+        },
+        &mut |_| true,
+    )
 }

@@ -5,7 +5,7 @@ use expect_test::expect_file;
 use serde_json::{Value, json};
 
 use crate::rules::queues::{jobs, list, sqs, workers};
-use crate::service::{Service, burst, memory, utilization};
+use crate::service::{Service, burst, memory, noisy, wave};
 
 /// A name, and how the service differs from an idle one.
 type Row = (&'static str, fn(&mut Service));
@@ -42,20 +42,8 @@ fn assert_unchanged<'n>(file: &str, answers: impl IntoIterator<Item = (&'n str, 
 }
 
 fn advice_for(base: &Service, rows: &[Row]) -> Vec<(&'static str, Value)> {
-    let answer = |(name, change): &Row| (*name, seen(&base.changed(change).advice()));
+    let answer = |(name, change): &Row| (*name, seen(&json!(base.changed(change).advice())));
     rows.iter().map(answer).collect()
-}
-
-fn wave(low: &str, high: &str) -> Value {
-    json!({"sine": {"low": low, "high": high, "period": "24h"}})
-}
-
-fn noisy(base: &str, amplitude: &str) -> Value {
-    json!({"sum": [base, {"noise": {"amplitude": amplitude, "every": "4m"}}]})
-}
-
-fn set_target(service: &mut Service, percent: i32) {
-    service.hpa["spec"]["metrics"] = json!([utilization("cpu", percent)]);
 }
 
 #[test]
@@ -70,7 +58,7 @@ fn requests() {
         ("on Fargate", |it| it.add_pod(|pod| pod["spec"]["nodeName"] = "fargate-ip-10-0-0-1".into())),
         ("reads its memory request", |it| it.pass_to_program("requests.memory")),
         ("JVM", |it| it.app()["command"] = json!(["java", "-Xmx600m"])),
-        ("target above 100%", |it| set_target(it, 150)),
+        ("target above 100%", |it| it.set_target(150)),
         ("LimitRange", |it| it.add("LimitRange", &json!({"limits": [{"type": "Container", "min": {"cpu": "1", "memory": "1500Mi"}}]}))),
         ("quota", |it| it.add("ResourceQuota", &json!({"hard": {"limits.memory": "64Gi"}}))),
         ("host port", |it| it.app()["ports"] = json!([{"containerPort": 80, "hostPort": 80}])),
@@ -84,7 +72,7 @@ fn requests() {
         ("high burst", |it| it.load["cpu"] = burst("300m", "2900m")),
         ("low burst", |it| it.load["cpu"] = burst("300m", "1450m")),
         ("idle usage", |it| {
-            set_target(it, 20);
+            it.set_target(20);
             it.keep.push("spec.metrics".to_owned());
             it.load["cpu"] = wave("500m", "505m");
         }),
@@ -133,57 +121,57 @@ fn settings() {
     });
     let rows: &[Row] = &[
         ("well tuned", |_| {}),
-        ("low target", |it| set_target(it, 30)),
+        ("low target", |it| it.set_target(30)),
         ("low target and large pods", |it| {
-            set_target(it, 40);
+            it.set_target(40);
             it.keep.clear();
             it.load["cpu"] = wave("300m", "1500m");
         }),
         ("low target and bursts", |it| {
-            set_target(it, 30);
+            it.set_target(30);
             it.load["cpu"] = burst("1400m", "2900m");
         }),
         ("low target and a peak", |it| {
-            set_target(it, 30);
+            it.set_target(30);
             it.goal.peak_percent = Some(50);
         }),
         ("low target and a hidden load", |it| {
-            set_target(it, 30);
+            it.set_target(30);
             it.set_throttled();
         }),
         ("low target and two cores", |it| {
-            set_target(it, 40);
+            it.set_target(40);
             it.app()["resources"]["requests"]["cpu"] = "2".into();
         }),
         ("low target and two pods", |it| {
-            set_target(it, 30);
+            it.set_target(30);
             it.set_pods(1, 60);
             it.load["cpu"] = wave("400m", "500m");
         }),
         ("low target and a constant load", |it| {
-            set_target(it, 30);
+            it.set_target(30);
             it.load["cpu"] = "4".into();
         }),
         ("low target and a high minimum", |it| {
-            set_target(it, 40);
+            it.set_target(40);
             it.keep.clear();
             it.set_pods(8, 60);
             it.load["cpu"] = burst("3200m", "3800m");
         }),
         ("low target and a burst on the last day", |it| {
-            set_target(it, 30);
+            it.set_target(30);
             it.days = 3;
             it.load["cpu"] = json!({"spike": {"base": "20", "peak": "60", "start": "60h", "end": "61h"}});
         }),
         ("long window", |it| {
-            set_target(it, 30);
+            it.set_target(30);
             it.keep.push("spec.metrics".to_owned());
             it.hpa["spec"]["behavior"] = json!({"scaleDown": {"stabilizationWindowSeconds": 3600}});
             it.load["cpu"] = noisy("6", "2");
         }),
         ("everything too slow", |it| {
             let policies = json!([{"type": "Pods", "value": 1, "periodSeconds": 300}]);
-            set_target(it, 95);
+            it.set_target(95);
             it.set_pods(3, 8);
             it.hpa["spec"]["behavior"] = json!({"scaleUp": {"stabilizationWindowSeconds": 600, "policies": policies}});
             it.load["cpu"] = noisy("9", "7");
@@ -245,6 +233,6 @@ fn proposals() {
         ("less CPU", |it| it.app()["resources"]["requests"]["cpu"] = "700m".into()),
         ("two pods", |it| it.set_pods(2, 10)),
     ];
-    let answers = rows.iter().map(|(name, change)| (*name, json!(today.review(&today.changed(change)))));
+    let answers = rows.iter().map(|(name, change)| (*name, json!(today.review(&today.changed(change)).sentences())));
     assert_unchanged("proposals", answers);
 }

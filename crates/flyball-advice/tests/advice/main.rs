@@ -2,5 +2,6 @@
 
 mod answers;
 mod golden;
+mod properties;
 mod rules;
 mod service;

@@ -8,11 +8,11 @@ mod target;
 
 use std::fmt::Write as _;
 
+use flyball_advice::advice::{Advice, Request, Tradeoffs, advise};
+use flyball_advice::case::goal::{Goal, SEEDS};
+use flyball_advice::case::scenarios::Scenarios;
 use flyball_advice::load_facts::LoadFacts;
-use flyball_advice::study::sizes::service::Service;
-use flyball_advice::study::verdict::Verdict;
-use flyball_advice::study::{Goal, SEEDS, Study};
-use flyball_manifest::objects::{Contents, Object};
+use flyball_manifest::objects::Contents;
 use flyball_scenario::loads::Reading;
 use flyball_scenario::scenario::load_argument::arrivals::QueueArgument;
 use flyball_scenario::scenario::load_argument::{Wish, Wishes};
@@ -63,8 +63,10 @@ impl Case {
         let deployment = json!({"apiVersion": "apps/v1", "kind": "Deployment", "metadata": {"name": "web"}, "spec": {
             "selector": {"matchLabels": labels}, "template": {"metadata": {"labels": labels}, "spec": pod},
         }});
-        let mut goal = Goal::default();
-        goal.seeds = SEEDS;
+        let goal = Goal {
+            seeds: SEEDS,
+            ..Goal::default()
+        };
 
         Self {
             deployment,
@@ -92,10 +94,10 @@ impl Case {
 
     /// The advice with its sizes, as JSON.
     pub(crate) fn advice(&self) -> Value {
-        serde_json::to_value(self.verdict()).unwrap()
+        serde_json::to_value(self.advised()).unwrap()
     }
 
-    fn verdict(&self) -> Verdict {
+    fn advised(&self) -> Advice {
         let manifests = [&self.deployment, &self.autoscaler]
             .into_iter()
             .chain(&self.others);
@@ -112,19 +114,24 @@ impl Case {
         let facts = LoadFacts::of(&objects, &wishes, false);
         let mut goal = self.goal.clone();
         facts.apply_to(&mut goal.yardstick);
-        goal.start = facts.start;
-        goal.set_manifest(&self.autoscaler);
 
-        let study = Study::of_scenarios(&[document.scenario().unwrap()], &goal).unwrap();
-        let mut verdict = study.search_for_first_screen(study.usual_candidates(), &mut |_| true);
-
-        let others: Vec<_> = objects.iter().map(Object::whole).collect();
-        if let Some(service) =
-            Service::of_scenario(&document.value()["workloads"][0], &others, None)
-        {
-            study.size(&mut verdict, &service);
-        }
-        verdict
+        let scenarios = Scenarios {
+            all: &[document.scenario().unwrap()],
+            document: document.value(),
+            objects: &objects,
+            is_from_cluster: false,
+            facts: &facts,
+        };
+        let case = flyball_advice::case::Case::of_scenarios(scenarios, goal).unwrap();
+        advise(
+            &case,
+            Request {
+                candidates: case.usual_candidates(),
+                tradeoffs: Tradeoffs::IfMentioned,
+                has_levers: false,
+            },
+            &mut |_| true,
+        )
     }
 }
 

@@ -1,13 +1,17 @@
-//! A service with its objects and its record, as a backtest has it.
-#![expect(clippy::unwrap_used, reason = "a test that can't continue fails")]
+//! A service with its objects and its record, as a backtest of a cluster has it. The tests inside the crate use it, too.
+#![allow(clippy::unwrap_used, reason = "a test that can't continue fails")]
+#![allow(dead_code, reason = "each of its two users only needs a part")]
 
-use flyball_advice::study::sizes::memory::{MemoryRecord, RECORD_HOURS};
-use flyball_advice::study::sizes::record::{Reading, Record};
-use flyball_advice::study::sizes::review::{Review, Side};
-use flyball_advice::study::sizes::service::Service as Sized;
-use flyball_advice::study::sizes::spread::SpreadRecord;
-use flyball_advice::study::sizes::start::StartRecord;
-use flyball_advice::study::{Goal, Study};
+use flyball_advice::advice::{Advice, Request, Tradeoffs, advise};
+use flyball_advice::case::Case;
+use flyball_advice::case::goal::Goal;
+use flyball_advice::case::record::memory::{MemoryRecord, RECORD_HOURS};
+use flyball_advice::case::record::spread::SpreadRecord;
+use flyball_advice::case::record::{Record, StartRecord};
+use flyball_advice::review::{ProposalReview, review};
+use flyball_manifest::scaled_workload::{
+    AutoscalerObjects, Input, ObjectSource, ScaledWorkload, WorkloadObjects,
+};
 use flyball_scenario::scenario::of_manifests::shown::Shown;
 use flyball_scenario::scenario::read::Document;
 use flyball_sim::world::World;
@@ -22,6 +26,7 @@ pub(crate) struct Service {
     pub load: Value,
     pub days: i32,
     pub others: Vec<Value>,
+    pub source: ObjectSource,
     pub record: Record,
     pub keep: Vec<String>,
     pub unknown: Vec<String>,
@@ -34,13 +39,20 @@ pub(crate) fn memory(mib: impl Fn(usize) -> f64, hours: usize) -> MemoryRecord {
         peaks: [("app".to_owned(), hourly.iter().copied().fold(0.0, f64::max))].into(),
         oldest: hourly.clone(),
         hourly_peaks: hourly,
-        was_killed: false,
     }
 }
 
 pub(crate) fn utilization(resource: &str, percent: i32) -> Value {
     let target = json!({"type": "Utilization", "averageUtilization": percent});
     json!({"type": "Resource", "resource": {"name": resource, "target": target}})
+}
+
+pub(crate) fn wave(low: &str, high: &str) -> Value {
+    json!({"sine": {"low": low, "high": high, "period": "24h"}})
+}
+
+pub(crate) fn noisy(base: &str, amplitude: &str) -> Value {
+    json!({"sum": [base, {"noise": {"amplitude": amplitude, "every": "4m"}}]})
 }
 
 /// A load that rises at once for ten minutes.
@@ -71,9 +83,12 @@ impl Service {
             load: json!({"cpu": {"sine": {"low": "200m", "high": "600m", "period": "24h"}}}),
             days: 1,
             others: Vec::new(),
+            source: ObjectSource::Cluster,
             record: Record {
-                memory: Reading::Read(memory(|_| 500.0, RECORD_HOURS)),
-                start: Reading::Read(start),
+                memory: Input::Read(memory(|_| 500.0, RECORD_HOURS)),
+                oom_killed: Input::Read(Vec::new()),
+                start: Input::Read(start),
+                spread: Input::Read(SpreadRecord::default()),
                 ..Record::default()
             },
             keep: Vec::new(),
@@ -106,6 +121,12 @@ impl Service {
             .push(json!({"kind": kind, "metadata": {"name": "team"}, "spec": spec}));
     }
 
+    pub(crate) fn add_sidecar(&mut self, resources: &Value) {
+        let containers =
+            json!([self.app(), {"name": "proxy", "image": "proxy", "resources": resources}]);
+        self.workload["spec"]["template"]["spec"]["containers"] = containers;
+    }
+
     pub(crate) fn add_unread(&mut self, resource: &str) {
         self.others
             .push(json!({"kind": "UnreadResource", "metadata": {"name": resource}}));
@@ -125,22 +146,23 @@ impl Service {
     }
 
     pub(crate) fn set_memory(&mut self, record: MemoryRecord) {
-        self.record.memory = Reading::Read(record);
+        self.record.memory = Input::Read(record);
     }
 
     pub(crate) fn set_killed(&mut self) {
-        self.set_memory(MemoryRecord {
-            was_killed: true,
-            ..memory(|_| 500.0, RECORD_HOURS)
-        });
+        self.record.oom_killed = Input::Read(vec!["app".to_owned()]);
     }
 
     pub(crate) const fn set_throttled(&mut self) {
-        self.goal.may_save = false;
+        self.record.may_be_throttled = true;
+    }
+
+    pub(crate) fn set_target(&mut self, percent: i32) {
+        self.hpa["spec"]["metrics"] = json!([utilization("cpu", percent)]);
     }
 
     pub(crate) fn set_start(&mut self, cpu_seconds: f64, warm_up_cores: f64) {
-        self.record.start = Reading::Read(StartRecord {
+        self.record.start = Input::Read(StartRecord {
             seconds: 30.0,
             cpu_seconds,
             warm_up_cores,
@@ -148,7 +170,7 @@ impl Service {
     }
 
     pub(crate) fn set_spread(&mut self, extra_cores: f64, earlier_peak: f64) {
-        self.record.spread = Reading::Read(SpreadRecord {
+        self.record.spread = Input::Read(SpreadRecord {
             extra_cores,
             earlier_peak,
         });
@@ -158,7 +180,7 @@ impl Service {
         self.hpa["spec"]["metrics"] =
             json!([utilization("cpu", 70), utilization("memory", percent)]);
         self.load["each"] = json!({"memory": format!("{mib}Mi")});
-        self.record.memory = Reading::Read(memory(|_| mib.into(), RECORD_HOURS));
+        self.record.memory = Input::Read(memory(|_| mib.into(), RECORD_HOURS));
     }
 
     pub(crate) fn world(&self) -> World {
@@ -172,32 +194,58 @@ impl Service {
         document.scenario().unwrap().world().unwrap()
     }
 
-    pub(crate) fn service(&self) -> Sized {
-        let mut service = Sized::of(&self.hpa, &self.workload, &self.others).unwrap();
-        service.record = self.record.clone();
-        service
+    fn with_objects<T>(&self, parse: impl FnOnce(WorkloadObjects<'_>) -> T) -> T {
+        parse(WorkloadObjects {
+            workload: &self.workload,
+            autoscaler: Some(AutoscalerObjects {
+                manifest: &self.hpa,
+                hpa: &self.hpa,
+            }),
+            others: &Vec::from_iter(&self.others),
+            source: self.source,
+            recorded_pod: None,
+        })
     }
 
-    /// The whole advice as JSON.
-    pub(crate) fn advice(&self) -> Value {
+    pub(crate) fn case(&self) -> Case {
         let mut goal = self.goal.clone();
         goal.yardstick.is_recorded = true;
         goal.fixed.clone_from(&self.keep);
         goal.unknown.clone_from(&self.unknown);
-
-        let study = Study::new(self.world(), &goal).unwrap();
-        let mut verdict = study.search(study.usual_candidates(), &mut |_| true);
-        study.size(&mut verdict, &self.service());
-        json!(verdict)
+        Case::new(
+            self.world(),
+            self.with_objects(ScaledWorkload::new),
+            self.record.clone(),
+            goal,
+        )
+        .unwrap()
     }
 
-    /// The sentences on a change that a user proposes.
-    pub(crate) fn review(&self, proposed: &Self) -> Vec<String> {
-        let [old, new] = [self, proposed].map(|it| (it.service(), it.world()));
-        let [old, new] = [&old, &new].map(|(service, world)| Side { service, world });
-        let review = Review::of(old, new);
-        let failures = review.failures.into_iter().map(|(_, sentence)| sentence);
-        failures.chain(review.warnings).collect()
+    pub(crate) fn advice(&self) -> Advice {
+        let case = self.case();
+        advise(
+            &case,
+            Request {
+                candidates: case.usual_candidates(),
+                tradeoffs: Tradeoffs::All,
+                has_levers: false,
+            },
+            &mut |_| true,
+        )
+    }
+
+    /// The workload after a user has applied the `proposed` manifests.
+    pub(crate) fn workload_after(&self, proposed: &Self) -> ScaledWorkload {
+        proposed.with_objects(|objects| self.with_objects(ScaledWorkload::new).after_edit(objects))
+    }
+
+    pub(crate) fn review(&self, proposed: &Self) -> ProposalReview {
+        review(
+            &self.case(),
+            proposed.world(),
+            self.workload_after(proposed),
+        )
+        .unwrap()
     }
 
     pub(crate) fn changed(&self, change: impl Fn(&mut Self)) -> Self {

@@ -325,7 +325,7 @@ impl AdmittedPod {
 
 impl ResourceBound {
     /// A limit of zero is none.
-    fn of(self, resources: &PodResources, resource: &str) -> Option<i64> {
+    pub(super) fn of(self, resources: &PodResources, resource: &str) -> Option<i64> {
         let milli = |list: &ResourceList| list.get(resource).map(Quantity::milli_value);
 
         match self {

@@ -140,7 +140,12 @@ impl Availability {
     /// Why a minimum of so many `pods` is too low, as a clause. The highest load fills the CPU requests of `needed_pods`.
     pub fn objection(&self, pods: i32, needed_pods: f64) -> Option<String> {
         self.blocked_drain(pods)
-            .or_else(|| self.too_few_after_failure(pods, needed_pods))
+            .or_else(|| self.too_few_for_peak(pods, needed_pods))
+    }
+
+    /// Why the loss of a zone or a rollout would leave too few of so many `pods` for the highest load, as a clause.
+    pub fn too_few_for_peak(&self, pods: i32, needed_pods: f64) -> Option<String> {
+        self.too_few_after_failure(pods, needed_pods)
             .or_else(|| self.too_few_in_rollout(pods, needed_pods))
     }
 

@@ -115,6 +115,23 @@ impl QuotaRoom {
         })
     }
 
+    /// The room for these pods once those of `today` are gone, whose usage the quotas have reported.
+    #[must_use]
+    pub fn after_replacing(mut self, today: &Self) -> Self {
+        for limit in &mut self.limits {
+            let mut old_limits = today.limits.iter().filter(|_| !self.lacks_usage);
+            let old =
+                old_limits.find(|old| old.quota == limit.quota && old.resource == limit.resource);
+            let HardLimit { used, per_pod, .. } = *old.unwrap_or(limit);
+            let own = per_pod.saturating_mul(self.existing.into());
+
+            limit.used = used.saturating_sub(own).max(0);
+            limit.planned = limit.planned.saturating_add(own);
+        }
+        self.existing = 0;
+        self
+    }
+
     /// What a rollout does to so many pods.
     pub fn rollout(&self, pods: i32) -> RolloutPods {
         self.strategy.rollout(pods)

@@ -33,7 +33,7 @@ pub fn html(report: &Report) -> String {
     }
     for (index, row) in report.rows().iter().enumerate() {
         let [title, rest @ ..] = cells(row).map(|cell| prose(&cell));
-        let class = if row.overloaded {
+        let class = if row.judgement.overloaded {
             " class=overloaded"
         } else {
             ""
@@ -88,7 +88,7 @@ fn savings(report: &Report) -> String {
             .to_owned();
     for (index, row) in rows {
         let [title, .., change] = cells(row).map(|cell| prose(&cell));
-        let Cost { before, after } = row.cost.unwrap_or_default();
+        let Cost { before, after } = row.judgement.cost.unwrap_or_default();
         let [cores, gib] = [before.cores - after.cores, before.gib - after.gib].map(amount);
         let _ = write!(
             text,
@@ -101,15 +101,15 @@ fn savings(report: &Report) -> String {
 fn section(report: &Report, row: &Row) -> String {
     let [title, .., change] = cells(row).map(|cell| prose(&cell));
     let mut text = format!("<h2>{title} <small>{change}</small></h2>\n");
-    if let Some(lines) = &row.chart {
+    if let Some(lines) = &row.judgement.chart {
         text += &svg::charts(lines, report.grid);
     }
 
     let mut figures = vec![
-        ("Today".to_owned(), row.today.as_ref()),
-        ("With the change".to_owned(), row.changed.as_ref()),
+        ("Today".to_owned(), row.judgement.today.as_ref()),
+        ("With the change".to_owned(), row.judgement.changed.as_ref()),
     ];
-    if let Some(judged) = &row.judged {
+    if let Some(judged) = &row.judgement.judged {
         figures.push((format!("Today, on {}", judged.on), Some(&judged.today)));
         figures.push((
             format!("With the change, on {}", judged.on),
@@ -117,7 +117,7 @@ fn section(report: &Report, row: &Row) -> String {
         ));
     }
 
-    if let Some(today) = &row.today {
+    if let Some(today) = &row.judgement.today {
         text += "<table>\n<tr><th><th>POD-HOURS<th>OVERLOAD<th>CHANGES<th>FLAPS\n";
         for (name, figures) in figures {
             text.extend(figures.map(|figures| line(&name, figures)));
@@ -162,7 +162,10 @@ fn section(report: &Report, row: &Row) -> String {
             "Then the patch for the workload",
             patches.and_then(|it| it.workload()).map(yaml::write),
         ),
-        ("Command for advice on the queue", row.queue_command.clone()),
+        (
+            "Command for advice on the queue",
+            row.judgement.queue_command.clone(),
+        ),
     ] {
         let Some(yaml) = yaml else {
             continue;

@@ -2,7 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use flyball_advice::study::sizes::UNSEEN;
+use flyball_advice::advice::sizes::UNSEEN;
+use flyball_advice::rules::words_for_id;
 use flyball_scenario::output::text::amount;
 use flyball_text::words::harmless;
 
@@ -32,7 +33,7 @@ pub(super) fn totals(report: &Report) -> Vec<String> {
     };
     let is_simulated = rows
         .iter()
-        .any(|row| row.today.is_some() || row.new_sizes().is_some());
+        .any(|row| row.judgement.today.is_some() || row.new_sizes().is_some());
 
     let unknown = total.unknown;
     let all = rows.len();
@@ -103,7 +104,7 @@ fn change_of_cost(report: &Report) -> String {
 fn held_back(report: &Report) -> Option<String> {
     let rules = report.total.held_back.iter().take(RULES_MAX);
     let rules: Vec<_> = rules
-        .map(|it| format!("{} ({})", it.rule.words(), it.autoscalers))
+        .map(|it| format!("{} ({})", words_for_id(&it.rule), it.autoscalers))
         .collect();
 
     (report.rows().len() > 1 && !rules.is_empty()).then(|| {
@@ -118,13 +119,13 @@ fn overloaded(report: &Report) -> String {
     let rows = report
         .rows()
         .iter()
-        .filter(|row| row.overloaded)
+        .filter(|row| row.judgement.overloaded)
         .take(NAMED_MAX);
     let named = rows.filter_map(|row| {
         Some(format!(
             "{} ({})",
             row.title(),
-            overload(row.today.as_ref()?)
+            overload(row.judgement.today.as_ref()?)
         ))
     });
 
@@ -149,7 +150,7 @@ fn with_more_load(report: &Report, peak: &Peak) -> String {
         report.total.overloaded,
         rows.len(),
         rows.iter()
-            .filter(|row| row.outcome == Outcome::Change)
+            .filter(|row| row.judgement.outcome == Outcome::Change)
             .count()
     )
 }
@@ -202,7 +203,7 @@ pub(super) fn monthly_costs(report: &Report) -> Option<Vec<Vec<String>>> {
             .iter()
             .filter(|row| row.namespace == *namespace);
         let own: BTreeSet<_> = own
-            .filter_map(|row| Some(cells(format!("  {}", row.name), row.cost?)))
+            .filter_map(|row| Some(cells(format!("  {}", row.name), row.judgement.cost?)))
             .collect();
         rows.extend(own);
     }

@@ -164,7 +164,7 @@ fn queue_patch(report: &Report, screen: Screen) -> String {
 /// They hardly differ, so the first stands for all unless the report `is_wide`.
 fn queue_commands(report: &Report, is_wide: bool, screen: Screen) -> String {
     let all = report.rows().iter().filter_map(|row| {
-        let command = row.queue_command.as_ref()?;
+        let command = row.judgement.queue_command.as_ref()?;
         let title = format!(
             "For advice on the queue of {}, run this. COUNTER is a Prometheus counter of its finished jobs:",
             row.title()

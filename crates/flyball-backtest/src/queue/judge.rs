@@ -1,17 +1,16 @@
-//! The parts of a row that differ for a queue: whether its model fits the record, the verdict on a proposal, and what to do without a
-//! counter of finished jobs.
+//! The parts of a row that differ for a queue: whether its model fits the record, and what to do without a counter of finished jobs.
 
-use flyball_advice::study::backlog::FixedBacklog;
-use flyball_sim::figures::usage::{Usage, waits};
+use flyball_advice::case::backlog::FixedBacklog;
 use flyball_sim::world::World;
 use flyball_text::command_line::CommandLine;
+use flyball_workloads::object::text;
 
 use super::jobs::Jobs;
 use super::{FINISHED_JOBS, QueueMetrics};
+use crate::Options;
 use crate::fit::{Comparison, Fit, RECORDED_MIN, tenths};
 use crate::judge::sentence;
 use crate::subject::Subject;
-use crate::{Report, Row};
 
 /// The replicas of a queue depend on the luck of single jobs, so their means over this many seconds are compared...
 const COMPARED_SECONDS: i64 = 3600;
@@ -71,54 +70,54 @@ pub(crate) fn possible_causes(jobs: &Jobs) -> Vec<String> {
     ]
 }
 
-/// Whether more than 5% of the jobs wait too long.
-pub(crate) fn misses_wait(usage: &Usage) -> bool {
-    waits(usage).is_some_and(|waits| !waits.is_met())
+/// A recorded backlog that keeps settings from being compared, with what to do instead.
+#[derive(Clone, Debug)]
+pub(crate) struct Backlog {
+    /// A clause.
+    pub why: String,
+    pub notes: [String; 2],
+    /// The outline of a scenario with its queue.
+    pub scenario: Option<String>,
+    /// The command that names a counter of finished jobs, if one would allow advice.
+    pub command: Option<String>,
 }
 
-/// Fails if a recorded backlog keeps settings from being compared. The row then says what to do instead.
-pub(crate) fn refuse_backlog(
-    row: &mut Row,
-    subject: &Subject,
-    world: &World,
-) -> Result<(), String> {
-    let Some(backlog) = FixedBacklog::of(world, 0) else {
-        return Ok(());
-    };
+impl Backlog {
+    pub(crate) fn of(subject: &Subject, world: &World, options: &Options) -> Option<Self> {
+        let backlog = FixedBacklog::of(world, 0)?;
+        let queue = QueueMetrics::of(subject);
 
-    let remedy = match QueueMetrics::of(subject) {
-        Ok(_) => {
-            let command = CommandLine::new("flyball backtest")
-                .arg(format!("{}/{}", row.kind.to_lowercase(), row.name))
-                .fixed("-n")
-                .arg(&row.namespace)
-                .fixed("--finished-jobs COUNTER");
-            row.queue_command = Some(command.to_string());
-
-            format!(
+        let remedy = match &queue {
+            Ok(_) => format!(
                 "For advice, name a counter of its finished jobs, with --finished-jobs or the annotation {FINISHED_JOBS}."
-            )
-        }
-        Err(why) => {
-            let why = sentence(&format!("its queue can't be simulated: {why}"));
-            let remedy = QueueMetrics::remedy(subject).map(|it| format!(" {it}"));
-            why + &remedy.unwrap_or_default()
-        }
-    };
+            ),
+            Err(why) => {
+                let why = sentence(&format!("its queue can't be simulated: {why}"));
+                why + &QueueMetrics::remedy(subject).map_or_default(|remedy| format!(" {remedy}"))
+            }
+        };
+        let command = queue.is_ok().then(|| {
+            let command = CommandLine::new("flyball backtest")
+                .arg(format!(
+                    "{}/{}",
+                    text(&subject.manifest, "/kind").to_lowercase(),
+                    text(&subject.manifest, "/metadata/name")
+                ))
+                .fixed("-n")
+                .arg(subject.namespace())
+                .fixed("--finished-jobs COUNTER");
+            options
+                .source_flags
+                .iter()
+                .fold(command, |command, flag| command.arg(flag))
+                .to_string()
+        });
 
-    row.notes.splice(..0, [remedy, backlog.override_remedy()]);
-    row.queue_scenario.clone_from(&backlog.scenario);
-    Err(format!("the metric {}", backlog.reason()))
-}
-
-/// Adds the flags that name the files, the cluster and Prometheus to each command that the report suggests.
-pub fn complete_queue_commands(report: &mut Report, flags: &[String]) {
-    let rows = report.autoscalers.iter_mut();
-
-    for command in rows.filter_map(|row| row.queue_command.as_mut()) {
-        for flag in flags {
-            command.push(' ');
-            command.push_str(&CommandLine::default().arg(flag).to_string());
-        }
+        Some(Self {
+            why: format!("the metric {}", backlog.reason()),
+            notes: [remedy, backlog.override_remedy()],
+            scenario: backlog.scenario,
+            command,
+        })
     }
 }

@@ -8,15 +8,15 @@ use super::clusters;
 use super::place::Place;
 use super::probe::Probe;
 use super::query::{
-    CPU, CREATED, DESIRED, LIMITS, MAX, MEMORY, MIN, POD_READY, PODS, READY, READY_TIME, REQUESTS,
-    SET_CREATED, STATUS, TARGET, UPDATED,
+    CPU, CREATED, DESIRED, LAST_TERMINATED, LIMITS, MAX, MEMORY, MIN, POD_READY, PODS, READY,
+    READY_TIME, REQUESTS, SET_CREATED, STATUS, TARGET, UPDATED,
 };
 use super::range::unless_refused;
 use super::replicas::Replicas;
 use crate::BacktestError;
 
 /// The series that some stacks drop, and on which a query or a message depends.
-const ASKED: [&str; 15] = [
+const ASKED: [&str; 16] = [
     MIN,
     MAX,
     TARGET,
@@ -32,6 +32,7 @@ const ASKED: [&str; 15] = [
     LIMITS,
     CPU,
     MEMORY,
+    LAST_TERMINATED,
 ];
 
 #[derive(Clone, Debug)]

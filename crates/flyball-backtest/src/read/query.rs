@@ -37,7 +37,10 @@ pub(crate) const CPU: &str = "container_cpu_usage_seconds_total";
 pub(crate) const MEMORY: &str = "container_memory_working_set_bytes";
 pub(crate) const PERIODS: &str = "container_cpu_cfs_periods_total";
 pub(crate) const THROTTLED: &str = "container_cpu_cfs_throttled_periods_total";
-const LAST_TERMINATED: &str = "kube_pod_container_status_last_terminated_reason";
+pub(crate) const LAST_TERMINATED: &str = "kube_pod_container_status_last_terminated_reason";
+
+/// The labels in which usual stacks name the node of a cAdvisor series.
+pub(crate) const NODE_LABELS: [&str; 3] = ["node", "instance", "kubernetes_io_hostname"];
 
 /// How much older than its scrape a sample of cAdvisor can be, in seconds.
 const HOUSEKEEPING: i64 = 15;
@@ -183,10 +186,13 @@ impl<'s> Queries<'s> {
         format!("avg(sum by (pod) ({}))", self.working_sets(container))
     }
 
-    /// The highest working set of each container in the last hour.
+    /// The highest working set of each container in the last hour, with the labels that can name its node.
     pub(crate) fn hourly_memory_peaks(&self) -> String {
         let series = self.of_containers(MEMORY, "");
-        format!("max by (pod, container, id) (max_over_time({series}[1h]))")
+        format!(
+            "max by (pod, container, id, {}) (max_over_time({series}[1h]))",
+            NODE_LABELS.join(", ")
+        )
     }
 
     /// The lowest one of a single container.
@@ -204,17 +210,26 @@ impl<'s> Queries<'s> {
         )
     }
 
-    /// 1 if this container's last end, in any pod, was an OOM kill.
-    pub(crate) fn hourly_oom_kills(&self, container: &str) -> String {
-        let more = format!(
-            ",reason=\"OOMKilled\",{}={}",
-            self.place.label("container"),
-            quoted(container)
+    /// For each container, 1 if its last end in any pod was an OOM kill.
+    pub(crate) fn hourly_oom_kills(&self) -> String {
+        let kills = format!(
+            "max_over_time({}[1h])",
+            self.of_pods(LAST_TERMINATED, ",reason=\"OOMKilled\"")
         );
-        format!(
-            "max(max_over_time({}[1h]))",
-            self.of_pods(LAST_TERMINATED, &more)
-        )
+        format!("max by (container) ({})", self.with_own_labels(kills))
+    }
+
+    /// The most replicas that the autoscaler has wanted in the last hour.
+    pub(crate) fn hourly_replicas(&self) -> String {
+        format!("max(max_over_time({}[1h]))", self.of_hpa(DESIRED, ""))
+    }
+
+    /// Cheap queries whose values hardly ever are the same in two clusters.
+    pub(crate) fn fingerprints(&self) -> [String; 2] {
+        [
+            self.size(DESIRED),
+            format!("max({})", self.of_containers(CPU, "")),
+        ]
     }
 
     /// A series of kube-state-metrics, once for each pod.

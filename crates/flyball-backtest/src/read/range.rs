@@ -16,7 +16,7 @@ const STEPS_MAX: usize = 10_100;
 const SECONDS_MAX: i64 = 31 * 86_400;
 /// The same for steps of less than a minute, which Azure refuses from 48 hours on.
 const FINE_SECONDS_MAX: i64 = 47 * 3600;
-/// A request with so few steps is not made smaller.
+/// A request with so few steps is not made smaller, unless it covers more than an hour.
 const STEPS_MIN: usize = 10;
 
 /// The times of a backtest: `count` steps from `start`, in Unix seconds.
@@ -175,7 +175,7 @@ impl<'c> Ranges<'c> {
             let is_whole = |answer: &[Series]| grid.covered(answer).len() >= steps;
             let answers = match self.replicas.ask(send, is_whole).await {
                 Err(QueryError::TooLarge(_) | QueryError::TimedOut(_))
-                    if steps > 1 && steps * stride > STEPS_MIN =>
+                    if steps > 1 && (steps * stride > STEPS_MIN || end - start > 3600) =>
                 {
                     self.span = steps / 2 * stride;
                     continue;

@@ -2,14 +2,16 @@
 
 use std::collections::BTreeMap;
 
-use flyball_advice::study::sizes::memory::{MemoryRecord, RECORD_HOURS};
-use flyball_advice::study::sizes::record::{Reading, Record};
-use flyball_advice::study::sizes::spread::SpreadRecord;
-use flyball_advice::study::sizes::start::StartRecord;
+use flyball_advice::case::record::memory::{MemoryRecord, RECORD_HOURS};
+use flyball_advice::case::record::spread::SpreadRecord;
+use flyball_advice::case::record::{Record, RecordGap, StartRecord};
 use flyball_client::prometheus::QueryError;
+use flyball_explain::input::export::messages::without_secrets;
+use flyball_manifest::scaled_workload::Input;
+use flyball_manifest::scaled_workload::platform::Platform;
 
 use super::Reader;
-use super::query::{CPU, CREATED, CpuRate, MEMORY, READY_TIME};
+use super::query::{CPU, CREATED, CpuRate, LAST_TERMINATED, MEMORY, NODE_LABELS, READY_TIME};
 use super::range::{Grid, Ranges};
 use super::samples::{Labels, label};
 use crate::BacktestError;
@@ -29,32 +31,76 @@ const SETTLED: f64 = 180.0;
 /// A counter of CPU time: Unix seconds and values.
 type Counter = Vec<(f64, f64)>;
 
+/// What was read for the sizes.
+#[derive(Default)]
+pub(crate) struct SizingRecord {
+    pub record: Record,
+    /// The error of the first query that has failed.
+    pub failed_query: Option<String>,
+}
+
+/// What the series of memory show.
+#[derive(Clone)]
+struct MemorySeries {
+    usage: MemoryRecord,
+    /// The platform of the nodes, if a label names those.
+    platform: Input<Option<Platform>>,
+    /// An hour without usage that had more replicas than all with it.
+    busiest_gap: Option<RecordGap>,
+}
+
 impl Reader<'_> {
     /// `is_shared` says whether other containers are known to add to the recorded CPU load.
     pub(crate) async fn sizing(
         &self,
         container: &str,
         is_shared: bool,
-    ) -> Result<Record, QueryError> {
-        let memory = reading(self.memory(container).await)?;
-        let start = reading(self.start(container).await)?;
-        let spread = reading(self.spread(container).await)?;
+    ) -> Result<SizingRecord, QueryError> {
+        let mut failed_query = None;
+        let memory = input(
+            self.memory(container).await,
+            "memory usage",
+            &mut failed_query,
+        )?;
+        let oom_killed = input(self.oom_killed().await, "OOM kills", &mut failed_query)?;
+        let start = input(self.start(container).await, "starts", &mut failed_query)?;
+        let spread = input(
+            self.spread(container).await,
+            "CPU usage of single pods",
+            &mut failed_query,
+        )?;
 
-        let has_others = is_shared || matches!(&memory, Reading::Read(it) if it.peaks.len() > 1);
-        let main_share = if !has_others {
-            Some(1.0)
-        } else if let Reading::Read(share) = reading(self.main_share(container).await)? {
-            Some(share)
+        let main_share = if is_shared
+            || memory
+                .read()
+                .is_some_and(|memory| memory.usage.peaks.len() > 1)
+        {
+            input(
+                self.main_share(container).await,
+                "CPU usage of single containers",
+                &mut failed_query,
+            )?
+            .read()
+            .copied()
         } else {
-            None
+            Some(1.0)
         };
 
-        Ok(Record {
-            memory,
+        let record = Record {
+            platform: memory
+                .read()
+                .map_or_default(|memory| memory.platform.clone()),
+            gaps: Vec::from_iter(memory.read().and_then(|memory| memory.busiest_gap)),
+            memory: memory.map(|memory| memory.usage),
+            oom_killed,
             start,
             spread,
             main_share,
             ..Record::default()
+        };
+        Ok(SizingRecord {
+            record,
+            failed_query,
         })
     }
 
@@ -70,7 +116,7 @@ impl Reader<'_> {
         })
     }
 
-    async fn memory(&self, container: &str) -> Result<Option<MemoryRecord>, QueryError> {
+    async fn memory(&self, container: &str) -> Result<Option<MemorySeries>, QueryError> {
         if !self.inventory.has(MEMORY) {
             return Ok(None);
         }
@@ -79,7 +125,20 @@ impl Reader<'_> {
         let mut hourly = BTreeMap::<usize, f64>::new();
         // A container that is started again has the same pod, but another id.
         let mut lives = BTreeMap::<[String; 2], usize>::new();
+        let mut platform = Input::Absent;
         let take = |labels: &Labels, hour: usize, bytes: f64| {
+            // An address in `instance` says nothing about the platform.
+            let nodes = NODE_LABELS.map(|name| label(labels, name));
+            if let Some(found) = nodes.into_iter().find_map(Platform::of_node) {
+                platform = Input::Read(Some(found));
+            } else if platform == Input::Absent
+                && nodes
+                    .iter()
+                    .any(|node| node.starts_with(char::is_alphabetic))
+            {
+                platform = Input::Read(None);
+            }
+
             let name = label(labels, "container");
             raise(record.peaks.entry(name.to_owned()).or_default(), bytes);
 
@@ -98,17 +157,37 @@ impl Reader<'_> {
         let Some(([pod, id], _)) = lives.into_iter().max_by_key(|(_, hours)| *hours) else {
             return Ok(None);
         };
-        record.hourly_peaks = hourly.into_values().collect();
 
         let lowest = self.queries.hourly_memory_lows(container, &pod, &id);
         record.oldest = hours.column(&lowest, HOUR).await?;
         record.oldest.retain(|it| !it.is_nan());
 
-        let kills = hours
-            .column(&self.queries.hourly_oom_kills(container), HOUR)
+        let replicas = hours.column(&self.queries.hourly_replicas(), HOUR).await?;
+        let busiest_gap = busiest_hour_without_usage(&replicas, &hourly).map(|hour| RecordGap {
+            start: hours.grid.time(hour) - HOUR,
+            seconds: HOUR,
+            is_busiest: true,
+        });
+        record.hourly_peaks = hourly.into_values().collect();
+        Ok(Some(MemorySeries {
+            usage: record,
+            platform,
+            busiest_gap,
+        }))
+    }
+
+    /// kube-state-metrics only has this series for containers that have ended. If no pod of the cluster has it, it may have been dropped.
+    async fn oom_killed(&self) -> Result<Option<Vec<String>>, QueryError> {
+        let kills = self
+            .hours()
+            .columns(&self.queries.hourly_oom_kills(), HOUR)
             .await?;
-        record.was_killed = kills.iter().any(|it| *it > 0.0);
-        Ok(Some(record))
+        let killed = kills
+            .into_iter()
+            .filter(|(_, hours)| hours.iter().any(|kill| *kill > 0.0));
+
+        let names: Vec<_> = killed.map(|(container, _)| container).collect();
+        Ok((!names.is_empty() || self.inventory.has(LAST_TERMINATED)).then_some(names))
     }
 
     async fn spread(&self, container: &str) -> Result<Option<SpreadRecord>, QueryError> {
@@ -221,13 +300,37 @@ impl Reader<'_> {
     }
 }
 
-/// Only an error that would also hit all other queries ends the run.
-fn reading<T>(result: Result<Option<T>, QueryError>) -> Result<Reading<T>, QueryError> {
+/// Only an error that would also hit all other queries ends the run. A store that refuses a query for good, as one does for a series that
+/// it has aggregated, has not failed.
+fn input<T>(
+    result: Result<Option<T>, QueryError>,
+    subject: &str,
+    failed_query: &mut Option<String>,
+) -> Result<Input<T>, QueryError> {
     match result {
-        Ok(found) => Ok(found.map_or(Reading::Absent, Reading::Read)),
+        Ok(found) => Ok(found.map_or(Input::Absent, Input::Read)),
         Err(error @ (QueryError::Unreachable(_) | QueryError::Busy(_))) => Err(error),
-        Err(_) => Ok(Reading::Failed),
+        Err(QueryError::Invalid(_)) => Ok(Input::Unread(format!(
+            "Prometheus refuses the query for the {subject}"
+        ))),
+        Err(error) => {
+            failed_query.get_or_insert_with(|| without_secrets(&error.to_string()));
+            Ok(Input::Unread(format!(
+                "the query for the {subject} has failed"
+            )))
+        }
     }
+}
+
+/// The hour with the most `replicas` among those without `usage`, if no hour with usage had as many. The hours before the first usage
+/// are no gap.
+fn busiest_hour_without_usage(replicas: &[f64], usage: &BTreeMap<usize, f64>) -> Option<usize> {
+    let most_with_usage = usage.keys().map(|hour| replicas[*hour]).fold(0.0, f64::max);
+    let hours = *usage.keys().next()?..replicas.len();
+
+    let busier =
+        hours.filter(|hour| !usage.contains_key(hour) && replicas[*hour] > most_with_usage);
+    busier.max_by(|one, other| replicas[*one].total_cmp(&replicas[*other]))
 }
 
 fn raise(highest: &mut f64, value: f64) {

@@ -209,7 +209,7 @@ fn a_proposal_decides_the_exit_code() {
             "/items/1/spec/minReplicas",
             json!(30),
             1,
-            "more pod-hours",
+            "more cost",
         ),
         (
             "web",

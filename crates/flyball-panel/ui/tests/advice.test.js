@@ -107,12 +107,12 @@ test('a link gets no sizes, and says why', async () => {
   let address = ''
   await visit('#service', async (page) => {
     await give(page, CASES['idle pods'] ?? {})
-    assert((await searched(page)).request)
+    assert((await searched(page)).sizes.request)
     assert.doesNotMatch(await words(page, '.better'), /from a link/)
     address = await link(page)
   })
   await visit(new URL(address).hash, async (page) => {
-    assert.equal((await searched(page)).request ?? null, null)
+    assert.equal((await searched(page)).sizes?.request ?? null, null)
     await shows(page, '.better .notice', /from a link.*no new requests/)
   })
 })

@@ -266,6 +266,12 @@ pub fn without_queues(mut capacity: Capacity) -> Capacity {
 }
 
 impl Capacity {
+    /// The same capacity if a job may wait so many seconds.
+    #[must_use]
+    pub fn with_wait(self, wait: Second) -> Self {
+        Self { wait, ..self }
+    }
+
     /// The capacity for the autoscaler with this index: the user's value, else the CPU request or
     /// a lower limit, else the target. For memory, the limit comes before the request.
     ///

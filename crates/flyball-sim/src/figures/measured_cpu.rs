@@ -13,7 +13,7 @@ use crate::run::Replay;
 use crate::world::World;
 
 /// Usage in this range of the limit is at the limit. A higher load was not measured on these pods.
-const AT_LIMIT: RangeInclusive<f64> = 0.95..=1.05;
+pub const AT_LIMIT: RangeInclusive<f64> = 0.95..=1.05;
 /// The limit matters from this percentage of the time on. Many pods touch it for a moment.
 const OFTEN_PERCENT: i64 = 5;
 

@@ -10,10 +10,6 @@ use crate::world::World;
 /// The results of a replay.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct RequestUsage {
-    /// Its length.
-    pub seconds: f64,
-    /// The time of all pods, also of those that start or end.
-    pub pod_seconds: f64,
     /// The seconds above the request.
     pub above: i64,
     /// The seconds at the limit.
@@ -24,33 +20,19 @@ pub struct RequestUsage {
     pub missing: f64,
     /// The highest load of a pod, in thousandths of a core.
     pub peak: f64,
-    /// The lowest replica count.
-    pub fewest: i32,
-    /// The highest replica count.
-    pub most: i32,
 }
 
 impl RequestUsage {
     /// The `request` and the `limit` are the loads of a whole pod with which its main container reaches them.
-    pub fn of(world: &World, at: usize, request: f64, limit: f64) -> Self {
-        let replay = Replay::of(world, at, &[]);
+    pub fn of(world: &World, at: usize, replay: &Replay, request: f64, limit: f64) -> Self {
         let demand = Demand::of_resource("cpu", &world.workloads[world.autoscalers[at].target]);
         let maximum = world.autoscalers[at].policy.replicas_max;
-        let sizes = replay.sizes().iter().map(|(_, size)| *size);
 
-        let mut usage = Self {
-            seconds: f64::from(world.end) + 1.0,
-            fewest: sizes.clone().min().unwrap_or(0),
-            most: sizes.max().unwrap_or(0),
-            ..Self::default()
+        let mut usage = Self::default();
+        let Some(demand) = demand else {
+            return usage;
         };
         for (time, pods) in replay.pods() {
-            usage.pod_seconds +=
-                f64::from(pods.existing + pods.leaving) * f64::from(time.end - time.start);
-
-            let Some(demand) = &demand else {
-                continue;
-            };
             let ready = f64::from(pods.ready.max(1));
             let loads = demand.between(replay.carried(), pods.ready, time.start, time.end);
             let most = loads.iter().fold(0.0, |most, load| larger(*load, most));

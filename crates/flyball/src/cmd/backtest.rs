@@ -8,7 +8,6 @@ mod repository;
 mod subjects;
 
 use flyball_backtest::output::terminal::report_on_screen;
-use flyball_backtest::queue::judge::complete_queue_commands;
 use flyball_backtest::subject::manifest_of;
 use flyball_backtest::{Backtest, Outcome, Report, output as render};
 use flyball_clock::Clock;
@@ -24,7 +23,18 @@ use crate::{output, progress};
 #[error("{0}")]
 pub(crate) struct Untested(String);
 
+/// A query for the past of some autoscalers has failed.
+#[derive(Debug, Error)]
+#[error(
+    "a query has failed for {failed} of {all} autoscalers, so they could not be judged; check Prometheus, and run the command again"
+)]
+struct FailedQueries {
+    failed: usize,
+    all: usize,
+}
+
 crate::exit::exit_code!(Object: Untested);
+crate::exit::exit_code!(Cluster: FailedQueries);
 
 pub(crate) async fn run(mut args: Args) -> crate::Result<()> {
     args.names.move_paths_to(&mut args.files);
@@ -105,16 +115,13 @@ pub(crate) async fn run(mut args: Args) -> crate::Result<()> {
     if let Some(folder) = &args.scenarios {
         files::scenarios(&backtest, folder).await?;
     }
-    let mut report = backtest.report();
-    complete_queue_commands(&mut report, &args.source_flags());
+    let report = backtest.report();
     files::of_report(&args, &report)?;
     // Only now, because a file that changes after it was read stops the write.
     if let Some((folder, owners, subjects)) = destination {
         let repository = repository::open(&args, folder, &owners, Some(&subjects))?;
-        return repository::write(&args, &repository, &report, &subjects);
-    }
-
-    if files::prints_csv(&args) {
+        repository::write(&args, &repository, &report, &subjects)?;
+    } else if files::prints_csv(&args) {
         output::text(&render::csv(&report))?;
     } else {
         let has_details = args.details || args.output.is_wide();
@@ -122,37 +129,32 @@ pub(crate) async fn run(mut args: Args) -> crate::Result<()> {
         args.output.print(&report, text)?;
     }
 
-    if args.with.is_empty() {
-        Ok(())
-    } else {
-        verdict(&report)
-    }
+    check_outcomes(&args, &report)
 }
 
-/// Fails unless each proposal is acceptable.
-fn verdict(report: &Report) -> crate::Result<()> {
-    let count = |outcome| {
-        report
-            .rows()
-            .iter()
-            .filter(|row| row.outcome() == outcome)
-            .count()
-    };
+/// Fails if a proposal is worse or a query has failed. `--with` and `--load` answer for all autoscalers, so they also fail for one that
+/// is not judged.
+fn check_outcomes(args: &Args, report: &Report) -> crate::Result<()> {
     let all = report.rows().len();
-    let worse = count(Outcome::Worse);
+    let worse = report
+        .rows()
+        .iter()
+        .filter(|row| row.outcome() == Outcome::Worse)
+        .count();
     if worse > 0 {
         return Err(crate::exit::Unexpected(format!(
-            "the proposal is worse for {worse} of {all} autoscalers; for overload and cost, --allow-overload, \
-             --allow-cost and --wait set the limits"
+            "the proposal is worse for {worse} of {all} autoscalers; --allow-overload, --allow-cost and --wait set the limits, and \
+             --allow-rule accepts a rule by its name"
         ))
         .into());
     }
-    let open = all - count(Outcome::Acceptable);
-    if open > 0 {
-        return Err(Untested(format!(
-            "the proposal can't be judged for {open} of {all} autoscalers"
-        ))
-        .into());
+
+    match (report.failed_queries(), report.unjudged().count()) {
+        (failed @ 1.., _) => Err(FailedQueries { failed, all }.into()),
+        (_, open @ 1..) if !args.with.is_empty() => Err(Untested(format!("the proposal can't be judged for {open} of {all} autoscalers")).into()),
+        (_, open @ 1..) if args.load.is_some() => {
+            Err(Untested(format!("{open} of {all} autoscalers could not be judged, so the totals leave out what they need")).into())
+        }
+        _ => Ok(()),
     }
-    Ok(())
 }

@@ -11,15 +11,15 @@ use std::path::{Path, PathBuf};
 use std::sync::atomic::Ordering;
 
 use clap::ValueEnum;
+use flyball_advice::advice::{Advice, Request, Tradeoffs, advise};
+use flyball_advice::case::Case;
+use flyball_advice::case::goal::{Goal, SEEDS};
+use flyball_advice::case::kept::{ALL_RESOURCES, keeps_a_field, keeps_a_resource};
+use flyball_advice::case::scenarios::Scenarios;
+use flyball_advice::error::{CaseError, TuneError};
 use flyball_advice::full_search::problem::{Options, Problem};
 use flyball_advice::full_search::{Found, Pain, search};
-use flyball_advice::study::backlog::FixedBacklog;
-use flyball_advice::study::kept::keeps_a_field;
-use flyball_advice::study::queue::QueueSummary;
-use flyball_advice::study::sizes::{ALL_RESOURCES, keeps_a_resource};
-use flyball_advice::study::text::{DetailedVerdict, FirstScreen, use_names_of};
-use flyball_advice::study::verdict::Verdict;
-use flyball_advice::study::{Fields, Goal, SEEDS, Study};
+use flyball_advice::text::{DetailedAdvice, FirstScreen};
 use flyball_api::gates::{Gate, Gates};
 use flyball_scenario::part::{Part, WHOLE};
 use flyball_scenario::scenario::Scenario;
@@ -28,7 +28,6 @@ use flyball_sim::figures::capacity::Burst;
 use serde_json::Value;
 
 use self::changes::Changes;
-use self::sizes::SizedWorkload;
 use crate::exit::{FileError, Unexpected, UsageError};
 use crate::flags::OutputArgs;
 use crate::scenario_file::{self, ScenarioArgs, Source, WeightArgs};
@@ -154,7 +153,7 @@ enum OverloadMeasure {
 }
 
 pub(crate) fn run(args: &Args) -> crate::Result<()> {
-    // The assumptions follow the results, so that the verdict is the first line.
+    // The assumptions follow the results, so that the answer is the first line.
     scenario_file::with_assumptions(|assumed| tune(args, &args.scenario.sources(assumed)?))
 }
 
@@ -177,9 +176,9 @@ fn tune(args: &Args, sources: &[Source]) -> crate::Result<()> {
 
     check_kept(&args.keep, &sources.iter().filter_map(Source::manifest))?;
 
-    // A full search needs no study, so the study's error has to wait.
-    let study = Study::of_scenarios(&scenarios, &goal(args, sources.first()));
-    let found = match study.as_ref().ok().and_then(FixedBacklog::of_study) {
+    // A full search needs no case, so the error of that has to wait.
+    let case = case(args, sources, &scenarios);
+    let found = match case.as_ref().ok().and_then(Case::backlog) {
         None => full_search(args, &scenarios, hpa)?,
         Some(_) if args.part.is_none() => None,
         Some(backlog) => {
@@ -196,46 +195,30 @@ fn tune(args: &Args, sources: &[Source]) -> crate::Result<()> {
         return print_lines(args, found);
     }
 
-    let study = study?;
-    let mut verdict = verdict(args, &study, found.as_ref())?;
-    let sized = SizedWorkload::find(sources, &study, &mut verdict);
-    let contradiction = sources
-        .iter()
-        .find_map(|it| it.export.contradiction.clone());
-    verdict.contradiction = contradiction;
+    let case = case?;
+    let advice = advice(args, &case, found.as_ref())?;
 
     if !args.output.is_text() {
         let problem = problem(args, &scenarios, hpa)?;
-        return print_lines(args, &Found::of_verdict(&problem, &study, &verdict));
+        return print_lines(args, &Found::of_advice(&problem, &case, &advice));
     }
 
-    let mut changes = Changes::new(args, sources, &study, &verdict.set)?;
-    if let Some((workload, sizes)) = sized.as_ref().zip(verdict.sizes.as_ref()) {
-        changes.add_sizes(args, &study, workload, sizes)?;
+    let mut changes = Changes::new(args, sources, case.hpa(), &advice)?;
+    if let Some((source, sizes)) = sources.first().zip(advice.sizes.as_ref()) {
+        changes.add_sizes(args, case.hpa(), source, sizes)?;
     }
-    if args.lower_minimum && verdict.new_sizes().is_none() {
+    if args.lower_minimum && advice.new_sizes().is_none() {
         let note = "--lower-minimum changes nothing, because no lower minimum is suggested";
         changes.notes.push(note.to_owned());
     }
 
-    if let Some(manifest) = sources
-        .first()
-        .and_then(|it| delivery::manifest(it, &study.with(&Fields::new())))
-    {
-        use_names_of(manifest, &mut verdict);
-    }
-
-    let obstacle = QueueSummary::of_verdict(&verdict).and_then(|it| it.obstacle.clone());
-    changes.refusal = changes.refusal.or(obstacle);
-
     let screen = output::screen();
-    if let Some(backlog) = FixedBacklog::of_verdict(&verdict) {
-        output::text(&FirstScreen(&verdict, screen).to_string())?;
-        changes.refusal = Some(backlog.reason());
+    if advice.backlog.is_some() {
+        output::text(&FirstScreen(&advice, screen).to_string())?;
     } else if args.has_details() {
-        output::text(&(DetailedVerdict(&verdict, screen).to_string() + &changes.text))?;
+        output::text(&(DetailedAdvice(&advice, screen).to_string() + &changes.text))?;
     } else {
-        output::text(&(FirstScreen(&verdict, screen).to_string() + &changes.text))?;
+        output::text(&(FirstScreen(&advice, screen).to_string() + &changes.text))?;
         output::line("\n--details prints the trade-offs, and how the advice was checked")?;
     }
 
@@ -243,7 +226,7 @@ fn tune(args: &Args, sources: &[Source]) -> crate::Result<()> {
         manifest_files::note(&output::harmless(note));
     }
     if args.write {
-        changes.write(args, &study)?;
+        changes.write(args, case.hpa())?;
     }
     Ok(())
 }
@@ -264,9 +247,21 @@ fn print_lines(args: &Args, found: &Found) -> crate::Result<()> {
     Ok(())
 }
 
-fn goal(args: &Args, source: Option<&Source>) -> Goal {
+fn case(args: &Args, sources: &[Source], all: &[Scenario]) -> Result<Case, CaseError> {
+    let source = sources.first().ok_or(TuneError::Nothing)?;
+    let scenarios = Scenarios {
+        all,
+        document: source.document.value(),
+        objects: source.objects(),
+        is_from_cluster: args.scenario.reads_cluster(),
+        facts: &source.export,
+    };
+    Case::of_scenarios(scenarios, goal(args, source))
+}
+
+fn goal(args: &Args, source: &Source) -> Goal {
     let mut goal = Goal::default();
-    goal.yardstick = source.map_or_default(|it| args.scenario.yardstick(it));
+    goal.yardstick = args.scenario.yardstick(source);
     args.weight.apply_to(&mut goal.yardstick);
     goal.yardstick.is_target = args.pain == Some(OverloadMeasure::Above);
     goal.yardstick.is_recorded &= args.pain.is_none();
@@ -277,44 +272,37 @@ fn goal(args: &Args, source: Option<&Source>) -> Goal {
     goal.has_period = args.feature_gates.enabled(Gate::ConfigurableSyncPeriod);
     goal.peak_percent = args.peak;
     goal.seeds = args.seeds;
-    if let Some(source) = source {
-        goal.autoscaler.clone_from(&source.hpa);
-        goal.start = source.export.start;
-        goal.set_manifest(source.manifest().unwrap_or(&Value::Null));
-    }
+    goal.autoscaler.clone_from(&source.hpa);
     goal.fixed.clone_from(&args.keep);
     goal.fixed
         .extend(args.lower_minimum.then(|| ALL_RESOURCES.to_owned()));
     goal
 }
 
-fn verdict(args: &Args, study: &Study, found: Option<&Found>) -> crate::Result<Verdict> {
-    let usual = study.usual_candidates();
-    let candidates = args.candidates.map_or(usual, |count| count as usize);
+fn advice(args: &Args, case: &Case, found: Option<&Found>) -> crate::Result<Advice> {
     let prints_all = args.has_details() || !args.output.is_text();
+    let request = Request {
+        candidates: args
+            .candidates
+            .map_or_else(|| case.usual_candidates(), |count| count as usize),
+        tradeoffs: match found {
+            Some(found) => Tradeoffs::Of(found),
+            None if prints_all || args.point.is_some() => Tradeoffs::All,
+            None => Tradeoffs::IfMentioned,
+        },
+        has_levers: prints_all,
+    };
 
-    let mut verdict = progress::watch("settings", candidates, |tried| {
-        let mut go_on = |count| {
+    let advice = progress::watch("settings", request.candidates, |tried| {
+        advise(case, request, &mut |count| {
             tried.store(count, Ordering::Relaxed);
             true
-        };
-
-        if prints_all || args.point.is_some() {
-            study.search_from(found, candidates, &mut go_on)
-        } else {
-            study.search_for_first_screen(candidates, &mut go_on)
-        }
+        })
     });
-
-    if let Some(point) = args.point
-        && FixedBacklog::of_verdict(&verdict).is_none()
-    {
-        verdict = study.select(verdict, point as usize - 1)?;
-    }
-    if prints_all {
-        verdict.levers = study.levers();
-    }
-    Ok(verdict)
+    Ok(match args.point {
+        Some(point) if advice.backlog.is_none() => advice.select(case, point as usize)?,
+        _ => advice,
+    })
 }
 
 fn problem(args: &Args, scenarios: &[Scenario], hpa: Option<&str>) -> crate::Result<Problem> {

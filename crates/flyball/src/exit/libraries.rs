@@ -2,8 +2,8 @@
 
 use std::io;
 
+use flyball_advice::error::CaseError;
 use flyball_advice::error::TuneError;
-use flyball_advice::study::StudyError;
 use flyball_apiserver::adapter::AdapterError;
 use flyball_apiserver::metrics_server::MetricsServerError;
 use flyball_apiserver::{ListenError, PlaneError};
@@ -124,7 +124,7 @@ impl HasExitCode for TuneError {
     }
 }
 
-impl HasExitCode for StudyError {
+impl HasExitCode for CaseError {
     fn exit(&self) -> Exit {
         match self {
             Self::Capacity(_) => Exit::Usage,

@@ -1,6 +1,6 @@
 //! Applies `--set` to a scenario, and reports the problems that `--set` or `--sweep` cause.
 
-use flyball_advice::study::start::Start;
+use flyball_advice::Start;
 use flyball_manifest::Problem;
 use flyball_manifest::keda::SCALED_OBJECT;
 use flyball_scenario::scenario::read::Refused;

@@ -3,7 +3,6 @@
 //! It accepts short names, the paths that `tune` and `explain` print, and paths in the scenario.
 
 use flyball_advice::cells::policies_of_brief;
-use flyball_advice::study::sizes::service::main_container;
 use flyball_api::autoscaling;
 use flyball_api::json::annotate;
 use flyball_api::options::names::is_option;
@@ -13,6 +12,7 @@ use flyball_manifest::Node;
 use flyball_manifest::change::keda::place_in_scaled_object;
 use flyball_manifest::change::target_paths;
 use flyball_manifest::keda::SCALED_OBJECT;
+use flyball_manifest::scaled_workload::container::main_container;
 use flyball_scenario::scenario::read::{Document, FIELDS as SCENARIO_FIELDS};
 use flyball_scenario::sweep::Axis;
 use serde_json::{Value, json};

@@ -1,6 +1,6 @@
 //! The flags that say what overload is and what pods cost.
 
-use flyball_advice::study::score::OVERLOAD_WEIGHT;
+use flyball_advice::OVERLOAD_WEIGHT;
 use flyball_api::simulation::values::parse_wait;
 use flyball_scenario::scenario::measured_cpu::MeasuredCpu;
 use flyball_sim::figures::capacity::Given;

@@ -1,18 +1,16 @@
 //! Advice answers the question that was asked, and names a metric that can't work.
 
-use flyball_advice::study::verdict::Verdict;
-use flyball_advice::study::{Goal, Study};
+use flyball_advice::advice::Advice;
 use flyball_scenario::output::report::rated::Rated;
 use flyball_sim::figures::yardstick::Yardstick;
 use serde_json::{Value, json};
 
-use super::{external, read, resource, workload};
+use super::{advice_for, case, external, read, resource, workload};
 
 const UP_POLICIES: &str = "spec.behavior.scaleUp.policies";
 
-fn advice(duration: &str, workload: Value) -> Verdict {
-    let study = Study::of_scenarios(&[read(duration, &[workload]).1], &Goal::default()).unwrap();
-    study.search(300, &mut |_| true)
+fn advice(duration: &str, workload: Value) -> Advice {
+    advice_for(&case(duration, workload))
 }
 
 #[test]
@@ -27,18 +25,18 @@ fn a_rise_gets_the_one_field_that_removes_its_overload() {
     web["startup"] = json!(25);
     web["hpa"]["spec"]["behavior"] = json!({"scaleUp": {"stabilizationWindowSeconds": 300}});
 
-    let verdict = advice("30m", web);
+    let advised = advice("30m", web);
 
-    let fields: Vec<_> = verdict.set.keys().collect();
+    let fields: Vec<_> = advised.set.keys().collect();
     assert_eq!(
         fields,
         ["spec.behavior.scaleUp.stabilizationWindowSeconds"],
-        "{verdict}"
+        "{advised}"
     );
-    assert!(verdict.advised.missing_pod_seconds < 0.1 * verdict.today.missing_pod_seconds);
-    assert!(verdict.advised.pod_seconds > verdict.today.pod_seconds);
+    assert!(advised.advised.missing_pod_seconds < 0.1 * advised.today.missing_pod_seconds);
+    assert!(advised.advised.pod_seconds > advised.today.pod_seconds);
     assert!(
-        verdict
+        advised
             .to_string()
             .contains("no extra cost at the lowest load")
     );
@@ -59,13 +57,13 @@ fn a_policy_that_limits_a_jump_is_widened_but_not_for_a_value_target() {
     web["load"]["cpu"] = json!({"steps": [[0, 2], [68, 20]]});
     web["hpa"]["spec"]["metrics"][0]["external"]["target"] =
         json!({"type": "Value", "value": "20"});
-    let verdict = advice("30m", web);
+    let advised = advice("30m", web);
     assert!(
-        verdict
+        advised
             .points
             .iter()
             .all(|point| !point.set.contains_key(UP_POLICIES)),
-        "{verdict}"
+        "{advised}"
     );
 }
 
@@ -73,15 +71,15 @@ fn a_policy_that_limits_a_jump_is_widened_but_not_for_a_value_target() {
 fn the_lowest_maximum_that_serves_a_peak_with_a_fifth_more_is_a_trade_off() {
     let load =
         json!({"cpu": {"points": [[0, 2], [3600, 20], [5400, 20], [7200, 2]], "shape": "linear"}});
-    let verdict = advice(
+    let advised = advice(
         "2h",
         workload("web", [8, 2, 12], &load, &json!([resource("cpu", 25)])),
     );
 
     // The target recommends 80 pods, but 24 serve 24 cores.
-    assert_eq!(verdict.set["spec.maxReplicas"], 80, "{verdict}");
-    let mut points = verdict.points.iter();
-    assert!(points.any(|point| point.brief() == "max 24"), "{verdict}");
+    assert_eq!(advised.set["spec.maxReplicas"], 80, "{advised}");
+    let mut points = advised.points.iter();
+    assert!(points.any(|point| point.brief() == "max 24"), "{advised}");
 }
 
 #[test]

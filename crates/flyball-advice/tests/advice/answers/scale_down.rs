@@ -1,6 +1,5 @@
 //! Autoscalers that leave scale-down to assist mode.
 
-use flyball_advice::study::{Goal, Study};
 use flyball_api::options::scale_down::MANAGE_SCALE_DOWN;
 use flyball_hpa::assist::Way;
 use flyball_manifest::change::patched;
@@ -8,7 +7,7 @@ use flyball_scenario::output::report::Report;
 use flyball_sim::run::{Edit, Replay};
 use serde_json::{Value, json};
 
-use super::{external, read, workload};
+use super::{case, external, read, workload};
 
 const PERIOD: &str = "autoscaling.flyball.dev/sync-period-seconds";
 
@@ -107,15 +106,13 @@ fn a_replay_follows_an_edit_of_the_bounds() {
 
 #[test]
 fn a_tuned_window_takes_effect_and_keeps_the_two_lines() {
-    let study =
-        |workload| Study::of_scenarios(&[read("10m", &[workload]).1], &Goal::default()).unwrap();
-    let set = [(
+    let set: flyball_advice::Fields = [(
         "spec.behavior.scaleDown.stabilizationWindowSeconds".to_owned(),
         json!(60),
     )]
     .into();
-    let today = study(worker());
-    let promised = today.usage_of(&today.with(&set)).pod_seconds;
+    let today = case("10m", worker());
+    let promised = today.usage_with(set.clone()).pod_seconds;
     assert!(promised < today.today().pod_seconds);
 
     let mut written = worker();
@@ -124,7 +121,7 @@ fn a_tuned_window_takes_effect_and_keeps_the_two_lines() {
         written["hpa"]["spec"]["behavior"]["scaleDown"]["selectPolicy"],
         "Disabled"
     );
-    assert_eq!(study(written).today().pod_seconds, promised);
+    assert_eq!(case("10m", written).today().pod_seconds, promised);
 }
 
 #[test]

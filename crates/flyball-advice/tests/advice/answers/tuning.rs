@@ -2,14 +2,15 @@
 
 use std::sync::atomic::AtomicUsize;
 
+use flyball_advice::Fields;
+use flyball_advice::advice::Advice;
+use flyball_advice::case::Case;
 use flyball_advice::full_search::problem::{Options, Problem};
 use flyball_advice::full_search::{Pain, search};
-use flyball_advice::study::verdict::Verdict;
-use flyball_advice::study::{Fields, Goal, Study};
 use flyball_scenario::part::WHOLE;
 use serde_json::{Value, json};
 
-use super::{read, resource, run, workload};
+use super::{advice_for, case, read, resource, run, workload};
 
 fn problem(duration: &str, workload: &Value, pain: Pain, peak_percent: Option<i64>) -> Problem {
     let (_, scenario) = read(duration, std::slice::from_ref(workload));
@@ -23,17 +24,16 @@ fn problem(duration: &str, workload: &Value, pain: Pain, peak_percent: Option<i6
     Problem::new(&[scenario], &options).unwrap()
 }
 
-fn study(workload: &Value) -> (Study, Verdict) {
-    let (_, scenario) = read("1h", std::slice::from_ref(workload));
-    let study = Study::of_scenarios(&[scenario], &Goal::default()).unwrap();
-    let verdict = study.search(300, &mut |_| true);
-    (study, verdict)
+fn advised(workload: &Value) -> (Case, Advice) {
+    let case = case("1h", workload.clone());
+    let advice = advice_for(&case);
+    (case, advice)
 }
 
 /// The workload with these settings.
-fn changed(study: &Study, set: &Fields, workload: &Value) -> Value {
+fn changed(case: &Case, set: &Fields, workload: &Value) -> Value {
     let mut changed = workload.clone();
-    changed["hpa"]["spec"] = json!(study.with(set).spec);
+    changed["hpa"]["spec"] = json!(case.hpa_with(set).spec);
     changed
 }
 
@@ -49,17 +49,17 @@ fn evening() -> Value {
 #[test]
 fn a_selected_row_and_the_changed_file_have_the_same_cost() {
     let workload = evening();
-    let (study, verdict) = study(&workload);
+    let (case, advice) = advised(&workload);
 
-    for point in [0, verdict.points.len() / 2, verdict.points.len() - 1] {
-        let selected = study.select(verdict.clone(), point).unwrap();
-        assert_eq!(selected.advised, verdict.points[point].usage);
+    for point in [0, advice.points.len() / 2, advice.points.len() - 1] {
+        let selected = advice.clone().select(&case, point + 1).unwrap();
+        assert_eq!(selected.advised, advice.points[point].usage);
 
-        let run = run("1h", changed(&study, &selected.set, &workload));
+        let run = run("1h", changed(&case, &selected.set, &workload));
         assert_eq!(run.figures.pod_seconds, selected.advised.pod_seconds);
     }
 
-    let refused = study.select(verdict, 99).unwrap_err();
+    let refused = advice.select(&case, 100).unwrap_err();
     assert!(refused.to_string().contains("there is no alternative 100"));
 }
 

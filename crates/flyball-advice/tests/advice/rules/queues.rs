@@ -1,6 +1,6 @@
 //! Advice for a queue has a reserve, and a saving never rests on a guess.
 
-use flyball_advice::study::text::FirstScreen;
+use flyball_advice::text::FirstScreen;
 use flyball_scenario::scenario::load_argument::arrivals::QueueArgument;
 use flyball_scenario::scenario::workers::GivenWorkers;
 use flyball_text::screen::Screen;
@@ -110,10 +110,10 @@ fn a_higher_minimum_is_no_saving_without_a_day_of_load() {
     case.autoscaler["spec"]["minReplicaCount"] = 2.into();
     case.goal.yardstick.wait = Some(10);
 
-    let verdict = case.verdict();
-    assert!(number(&verdict.set[MINIMUM]) > 4.0, "{verdict:?}");
+    let advice = case.advised();
+    assert!(number(&advice.set[MINIMUM]) > 4.0, "{advice:?}");
 
-    let screen = FirstScreen(&verdict, Screen::PIPE).to_string();
+    let screen = FirstScreen(&advice, Screen::PIPE).to_string();
     let text = screen.split_whitespace().collect::<Vec<_>>().join(" ");
     assert!(
         text.contains("more cost at the lowest load") && !text.contains("less cost"),

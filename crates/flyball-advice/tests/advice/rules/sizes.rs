@@ -1,6 +1,6 @@
 //! How far the minimum and the CPU request change. A lower minimum needs a week of load, and a request a day.
 
-use flyball_advice::study::sizes::ALL_RESOURCES;
+use flyball_advice::case::kept::ALL_RESOURCES;
 use serde_json::{Value, json};
 
 use super::{Case, DAY, Load, MINIMUM, daily_wave};
@@ -19,7 +19,7 @@ fn up_to_one_core(second: u32) -> f64 {
 
 fn minimum_with_the_same_requests(mut case: Case) -> Value {
     case.goal.fixed.push(ALL_RESOURCES.to_owned());
-    case.advice()["minimum"]["to"].take()
+    case.advice()["sizes"]["minimum"]["to"].take()
 }
 
 /// A day on which all pods together use from `low` to `high` cores.
@@ -61,7 +61,7 @@ fn a_kept_minimum_gives_the_request_instead() {
     let mut case = idle_service("256Mi", up_to_one_core);
     case.goal.fixed.push(MINIMUM.to_owned());
 
-    let kept = case.advice();
+    let kept = &case.advice()["sizes"];
     assert!(
         kept["minimum"].is_null() && kept["request"].is_object(),
         "{kept:#}"
@@ -114,7 +114,11 @@ fn a_request_is_only_suggested_within_what_the_load_and_the_manifests_allow() {
         case.set_target(target);
         case.others.extend(other);
 
-        assert_eq!(case.advice()["request"]["to"].as_str(), expected, "{why}");
+        assert_eq!(
+            case.advice()["sizes"]["request"]["to"].as_str(),
+            expected,
+            "{why}"
+        );
     }
 }
 
@@ -126,7 +130,7 @@ fn a_larger_request_leaves_several_pods_and_says_how_many() {
     case.set_replicas(1, 100);
     case.set_target(75);
 
-    let notes = case.advice()["request"]["notes"].to_string();
+    let notes = case.advice()["sizes"]["notes"].to_string();
     assert!(
         notes.contains("The replica count is then 2 (today 3 to 4)."),
         "{notes}"

@@ -43,7 +43,7 @@ fn the_answer_has_its_cost_a_cheaper_trade_off_and_levers_with_that_maximum() {
 fn it_stays_if_it_is_one_or_if_no_more_pods_can_come() {
     for (max, flags, phrase) in [
         (1, "", "A maximum of 1 stays"),
-        (2, "--set quota=2", "More pods would not"),
+        (2, "--set quota=2", "the quota allows only 2 pods"),
     ] {
         let text = printed(
             &with_maximum(max),

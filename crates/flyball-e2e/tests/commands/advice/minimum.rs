@@ -38,8 +38,8 @@ fn in_one_line(text: &str) -> String {
 fn only_its_own_flag_writes_the_minimum_and_simulate_confirms_the_saving() {
     let repository = with_week(&idle_service(), daily_wave);
     let suggested = advice(&repository, LOAD);
-    assert_eq!(suggested["minimum"]["to"], 6, "{suggested:#}");
-    assert_eq!(suggested["request"], Value::Null);
+    assert_eq!(suggested["sizes"]["minimum"]["to"], 6, "{suggested:#}");
+    assert_eq!(suggested["sizes"]["request"], Value::Null);
 
     let pod_seconds = || {
         simulated(&repository, FILES)["pod_seconds"]
@@ -115,7 +115,7 @@ fn resize_writes_all_values_of_the_one_result() {
     assert!(
         sizes["checks"]
             .to_string()
-            .contains("the input has no memory usage"),
+            .contains("the memory of busier pods"),
         "{sizes:#}"
     );
 
@@ -141,5 +141,5 @@ fn a_multiplied_week_gets_no_minimum_and_the_way_that_it_names_does() {
     );
 
     let suggested = advice(&repository, &format!("{LOAD} --load x1.2"));
-    assert_eq!(suggested["minimum"]["to"], 6, "{suggested:#}");
+    assert_eq!(suggested["sizes"]["minimum"]["to"], 6, "{suggested:#}");
 }

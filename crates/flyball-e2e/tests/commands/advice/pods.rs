@@ -213,7 +213,7 @@ fn no_request_is_suggested_that_admission_would_overwrite() {
                 "{advice}"
             );
         } else {
-            assert_eq!(advice["request"]["from"], "1200m", "{advice}");
+            assert_eq!(advice["sizes"]["request"]["from"], "1200m", "{advice}");
         }
     }
 }

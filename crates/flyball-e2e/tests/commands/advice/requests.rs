@@ -95,9 +95,9 @@ fn set_and_sweep_take_the_request_and_print_what_the_pods_reserve() {
 fn a_smaller_request_needs_a_day_of_measured_cpu_and_says_what_that_does_not_show() {
     let repository = with_day(&manifests(&requests("2"), 5, &json!({})), 0.1, 0.2);
 
-    let notes = advice(&repository, DAY)["request"]["notes"].to_string();
+    let notes = advice(&repository, DAY)["sizes"]["checks"].to_string();
     assert!(
-        notes.contains("Not checked, because no start of a pod is recorded"),
+        notes.contains("Not checked") && notes.contains("how pods start"),
         "{notes}"
     );
 
@@ -108,7 +108,7 @@ fn a_smaller_request_needs_a_day_of_measured_cpu_and_says_what_that_does_not_sho
 
     for flags in ["--set duration=6h", "--load-factor 0.5"] {
         assert_eq!(
-            advice(&repository, &format!("{DAY} {flags}"))["request"],
+            advice(&repository, &format!("{DAY} {flags}"))["sizes"]["request"],
             Value::Null
         );
     }
@@ -122,7 +122,7 @@ fn the_request_is_only_written_with_its_flag_and_keeps_its_promise() {
     let web = format!("{hpa}---\n{deployment}");
 
     let repository = with_day(&web, 0.5, 1.5);
-    let request = advice(&repository, DAY)["request"].take();
+    let sizes = advice(&repository, DAY)["sizes"].take();
 
     let out = printed(&repository, &format!("tune {DAY} --write"));
     let without_request = repository.read("web.yaml");
@@ -135,12 +135,12 @@ fn the_request_is_only_written_with_its_flag_and_keeps_its_promise() {
     printed(&repository, &format!("tune {DAY} --write --resize"));
     assert_eq!(
         repository.read("web.yaml"),
-        without_request.replace("100m", request["to"].as_str().unwrap())
+        without_request.replace("100m", sizes["request"]["to"].as_str().unwrap())
     );
 
     let hours = number(&simulated(&repository, DAY)["pod_hours"]);
     assert!(
-        (hours / number(&request["after"]["gib_hours"]) - 1.0).abs() < 0.01,
-        "{hours} {request}"
+        (hours / number(&sizes["after"]["gib_hours"]) - 1.0).abs() < 0.01,
+        "{hours} {sizes}"
     );
 }

@@ -13,7 +13,7 @@ fn pods_still_scale_up_below_one_core_unless_their_capacity_is_given() {
     // With the tolerance, that is 990m.
     let careful = advice(&repository, DAY);
     assert_eq!(careful["set"][TARGET], 60, "{careful}");
-    assert_eq!(careful["request"], Value::Null);
+    assert_eq!(careful["sizes"]["request"], Value::Null);
 
     let flag = careful["alternative"]["flag"].as_str().unwrap();
     assert_eq!(

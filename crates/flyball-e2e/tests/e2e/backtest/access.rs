@@ -91,7 +91,7 @@ fn the_certificate_of_prometheus_must_be_trusted() {
 }
 
 #[test]
-fn a_partial_answer_gives_no_advice() {
+fn a_partial_answer_gives_no_advice_and_fails_the_command() {
     let prometheus = Prometheus::with_history(&[]);
     let front = prometheus.front(|request| {
         let answer = request.pass_on("");
@@ -104,32 +104,74 @@ fn a_partial_answer_gives_no_advice() {
         };
         response("200 OK", &format!("{{{warning}{body}"))
     });
-    let report = prometheus.report(&format!("web --prometheus {front}"));
+    let (code, out, _) = run(&mut prometheus.backtest(&format!("web --prometheus {front} -ojson")));
     let summary = "the answer of Prometheus is incomplete: store is down";
-    assert_eq!(row(&report, "web")["summary"], summary);
+    assert_eq!(
+        (
+            code,
+            &row(&serde_json::from_str(&out).unwrap(), "web")["summary"]
+        ),
+        (Some(5), &summary.into())
+    );
+
+    fs::create_dir(prometheus.path(".git")).unwrap();
+    let (code, out, _) =
+        run(&mut prometheus.backtest(&format!("web --prometheus {front} --write")));
+    assert!(
+        code == Some(5) && out.contains("### Not judged") && !out.contains("No change"),
+        "{out}"
+    );
 }
 
 #[test]
-fn an_interrupted_run_does_not_read_finished_autoscalers_again() {
+fn an_interrupted_run_only_keeps_its_finished_autoscalers_for_the_same_data() {
     let prometheus = Prometheus::with_history(&[]);
-    let mut has_failed = false;
-    let front = prometheus.front(move |request| {
-        let is_about = |name| request.path.contains(&format!("%22{name}%22"));
-        if is_about("web") && !has_failed || is_about("edited") && has_failed {
-            has_failed = true;
-            return response("401 Unauthorized", "the token has expired");
-        }
-        request.pass_on("")
-    });
-    let words = format!("edited web --queries 1 --prometheus {front}");
-    let (code, _, error) = run(prometheus.backtest(&words).arg("-ojson"));
-    assert!(
-        code == Some(5) && error.contains("goes on from here"),
-        "{error}"
-    );
-    assert_eq!(prometheus.report(&words), prometheus.report("edited web"));
-    let left = fs::read_dir(prometheus.path(".cache/flyball")).unwrap();
-    assert_eq!(left.count(), 0);
+
+    for has_other_data in [false, true] {
+        let mut has_failed = false;
+        let front = prometheus.front(move |request| {
+            let is_about = |name| request.path.contains(&format!("%22{name}%22"));
+            let is_fingerprint = request.path.contains("max%28container_cpu");
+
+            if is_fingerprint && has_failed && has_other_data {
+                response(
+                    "200 OK",
+                    r#"{"status": "success", "data": {"resultType": "matrix", "result": []}}"#,
+                )
+            } else if is_about("web") && !has_failed
+                || is_about("edited") && has_failed && !is_fingerprint && !has_other_data
+            {
+                has_failed = true;
+                response("401 Unauthorized", "the token has expired")
+            } else {
+                request.pass_on("")
+            }
+        });
+        let words = format!("edited web --queries 1 --prometheus {front} -ojson");
+        let (code, _, error) = run(&mut prometheus.backtest(&words));
+        assert!(
+            code == Some(5) && error.contains("goes on from here"),
+            "{error}"
+        );
+
+        let (_, out, error) = run(&mut prometheus.backtest(&words));
+        assert_eq!(
+            serde_json::from_str(&out).ok(),
+            Some(prometheus.report("edited web")),
+            "{error}"
+        );
+        assert_eq!(
+            error.contains("going on with an interrupted run"),
+            !has_other_data,
+            "{error}"
+        );
+        assert_eq!(
+            fs::read_dir(prometheus.path(".cache/flyball"))
+                .unwrap()
+                .count(),
+            0
+        );
+    }
 }
 
 /// The server in front plays the API server, because the upstream one passes no request on to this machine.

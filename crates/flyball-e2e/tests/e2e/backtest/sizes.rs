@@ -259,48 +259,93 @@ fn a_start_must_fit_its_probe_with_only_the_request() {
     let report = record(&[starting("slow", 0.8), starting("slower", 1.2)]).report(TODAY);
 
     // 144 CPU seconds take 222 s with 650m, and the probe allows 235 s.
-    assert_eq!(row(&report, "slow")["request"]["to"], "650m");
+    assert_eq!(row(&report, "slow")["sizes"]["request"]["to"], "650m");
     assert_eq!(row(&report, "slower")["sizes"]["held"][0]["rule"], "start");
 }
 
 #[test]
-fn a_request_stays_if_the_memory_cannot_be_read() {
+fn a_request_stays_if_the_memory_cannot_be_read_and_a_failed_query_fails_the_command() {
     let prometheus = record(&[LARGE]);
-    let front = prometheus.front(|request| {
-        if request.path.contains("min_over_time%28container_memory") {
-            response(
-                "400 Bad Request",
-                r#"{"status": "error", "errorType": "bad_data", "error": "refused"}"#,
-            )
-        } else {
-            request.pass_on("")
-        }
-    });
 
-    let (code, text) = printed(&prometheus, &format!("{TODAY} --prometheus {front}"));
-    assert!(
-        code == Some(0) && text.contains("the memory usage of its pods can't be read"),
-        "{text}"
-    );
+    for (status, kind, expected, words) in [
+        (
+            "400 Bad Request",
+            "bad_data",
+            0,
+            "Prometheus refuses the query for the memory usage",
+        ),
+        (
+            "422 Unprocessable Entity",
+            "execution",
+            5,
+            "A query has failed, so a part of it is not judged",
+        ),
+    ] {
+        let front = prometheus.front(move |request| {
+            if request.path.contains("min_over_time%28container_memory") {
+                response(
+                    status,
+                    &json!({"status": "error", "errorType": kind, "error": "no"}).to_string(),
+                )
+            } else {
+                request.pass_on("")
+            }
+        });
+
+        let (code, text) = printed(&prometheus, &format!("{TODAY} --prometheus {front}"));
+        assert!(
+            code == Some(expected) && text.contains(words) && !text.contains("8Gi ->"),
+            "{text}"
+        );
+        assert_eq!(text.contains("keep the settings"), expected == 0, "{text}");
+    }
 }
 
 #[test]
-fn a_proposal_fails_for_a_limit_below_the_peak_and_is_warned_of_a_request() {
+fn a_proposal_fails_for_known_harm_unless_its_rule_is_allowed() {
     let prometheus = record(&[LARGE]);
+    let with_request = |memory: &str| json!({"requests": {"cpu": "2", "memory": memory}});
 
-    for (resources, expected, words) in [
+    for (resources, flags, expected, words) in [
         (
             json!({"requests": {"cpu": "2"}, "limits": {"memory": "2Gi"}}),
+            "",
             0,
-            "acceptable",
+            "acceptable shop/large: Not checked",
         ),
         (
-            json!({"requests": {"cpu": "2", "memory": "800Mi"}}),
+            with_request("1Gi"),
+            "",
             0,
-            "Warning: pods have used 900Mi",
+            "Flyball would not advise it, because pods use up to 900Mi",
+        ),
+        (
+            with_request("800Mi"),
+            "",
+            1,
+            "It fails the rule memory-usage",
+        ),
+        (
+            with_request("800Mi"),
+            " --allow-rule heap",
+            1,
+            "It fails the rule memory-usage",
+        ),
+        (
+            with_request("800Mi"),
+            " --allow-rule memory-usage",
+            0,
+            "lets it pass, although",
+        ),
+        (
+            with_request("800Mi"),
+            " --allow-rule memory",
+            2,
+            "possible values",
         ),
         (
             json!({"requests": {"cpu": "2"}, "limits": {"memory": "800Mi"}}),
+            "",
             1,
             "OOM-killed",
         ),
@@ -309,9 +354,37 @@ fn a_proposal_fails_for_a_limit_below_the_peak_and_is_warned_of_a_request() {
         workload["spec"]["template"]["spec"]["containers"][0]["resources"] = resources;
         write(&prometheus, "new.json", &[workload]);
 
-        let (code, text) = printed(&prometheus, &format!("{TODAY} --with new.json"));
+        let (code, text) = printed(&prometheus, &format!("{TODAY} --with new.json{flags}"));
         assert!(code == Some(expected) && text.contains(words), "{text}");
     }
+}
+
+#[test]
+fn a_proposal_is_judged_with_its_own_config_map() {
+    let prometheus = record(&[LARGE]);
+    let [mut workload, _] = LARGE.manifests();
+    workload["spec"]["template"]["spec"]["containers"][0]["envFrom"] =
+        json!([{"configMapRef": {"name": "flags"}}]);
+
+    for (heap, expected) in [("-Xms4g", 0), ("-Xms9g", 1)] {
+        let flags = json!({"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "flags", "namespace": "shop"}, "data": {"JAVA_OPTS": heap}});
+        write(&prometheus, "new.json", &[workload.clone(), flags]);
+
+        let (code, text) = printed(&prometheus, &format!("{TODAY} --with new.json"));
+        assert_eq!(code, Some(expected), "{text}");
+    }
+}
+
+#[test]
+fn another_load_fails_for_a_service_that_is_not_judged() {
+    let prometheus = record(&[IDLE]);
+    write(&prometheus, "more.json", &LARGE.manifests());
+
+    let (code, text) = printed(&prometheus, &format!("{TODAY} -f more.json --load x3"));
+    assert!(
+        code == Some(6) && text.contains("the totals leave out"),
+        "{text}"
+    );
 }
 
 #[test]

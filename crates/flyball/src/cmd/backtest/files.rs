@@ -3,7 +3,7 @@
 use std::fs;
 use std::path::Path;
 
-use flyball_backtest::sizes::Patches;
+use flyball_backtest::patches::Patches;
 use flyball_backtest::{Backtest, Outcome, Report, output as render};
 use flyball_manifest::yaml;
 use serde_json::Value;

@@ -4,13 +4,17 @@ use std::env;
 use std::path::PathBuf;
 use std::time::Duration;
 
-use flyball_advice::study::sizes::ALL_RESOURCES;
+use clap::builder::PossibleValuesParser;
+use flyball_advice::case::goal::Allowances;
+use flyball_advice::case::kept::ALL_RESOURCES;
+use flyball_advice::rules::names_of_harms;
 use flyball_api::time::Time;
 use flyball_backtest::Options;
 use flyball_backtest::queue::GivenJobs;
 use flyball_backtest::read::jobs::Counter;
 use flyball_clock::Clock;
 use flyball_core::time::Instant;
+use flyball_manifest::scaled_workload::ObjectSource;
 use flyball_scenario::scenario::measured_cpu::MeasuredCpu;
 use flyball_scenario::scenario::unit::{SECONDS_MAX, Seconds};
 
@@ -24,8 +28,8 @@ use crate::scenario_file::{JobArgs, MeasureArgs, ResolutionArgs, WeightArgs};
 use crate::{go_flag, when};
 
 const EXIT_CODES: &str = "\
-Exit codes: 0 done; 1 a proposal is worse, or advice is unwritten; 2 wrong usage; 5 the cluster or Prometheus can't be used; 6 there is no such \
-autoscaler, or a proposal can't be judged.";
+Exit codes: 0 done; 1 a proposal is worse, or advice is unwritten; 2 wrong usage; 5 the cluster or Prometheus can't be used, or a query has \
+failed; 6 there is no such autoscaler, or --with or --load can't judge one.";
 
 /// Replay last week's load from Prometheus, and find better settings for each autoscaler.
 ///
@@ -81,7 +85,7 @@ pub(crate) struct Args {
 
     /// Replay a multiple of the recorded load, such as x3, and advise the maximum that each autoscaler needs for it
     #[arg(long, value_name = "FACTOR", value_parser = load_factor, conflicts_with_all = ["with", "keep", "lower_minimum", "scenarios"])]
-    load: Option<f64>,
+    pub(super) load: Option<f64>,
 
     /// The highest load per pod that cheaper settings may cause, in percent of the request. A value above 100 also raises the
     /// pod's capacity, up to its limit. This flag allows targets above 75%, and advice on the target from less than a day of load
@@ -109,6 +113,10 @@ pub(crate) struct Args {
     /// How much more a proposal may cost, in pod-hours weighted by the requests
     #[arg(long, value_name = "PERCENT", default_value = "10", value_parser = percent, requires = "with")]
     allow_cost: f64,
+
+    /// Accept a proposal although it fails this rule, or although the rule can't be checked; can be repeated
+    #[arg(long, value_name = "NAME", value_parser = PossibleValuesParser::new(names_of_harms()), requires = "with")]
+    allow_rule: Vec<String>,
 
     #[command(flatten)]
     pub(super) output: OutputArgs,
@@ -171,7 +179,7 @@ enum Since {
 
 impl Args {
     /// The flags with which another run reads the same files, cluster and Prometheus.
-    pub(super) fn source_flags(&self) -> Vec<String> {
+    fn source_flags(&self) -> Vec<String> {
         let mut flags = self.cluster.config.kubectl_flags();
         flags.extend(self.prometheus.flags());
 
@@ -220,8 +228,17 @@ impl Args {
             workers: self.jobs.workers(),
         };
         jobs.apply_to(&mut options);
-        options.more_overload = self.allow_overload;
-        options.more_cost_percent = self.allow_cost;
+        options.allowed = Allowances {
+            overload_seconds: self.allow_overload.as_secs() as i64,
+            cost_percent: self.allow_cost,
+            rules: self.allow_rule.clone(),
+        };
+        options.source = if self.files.paths().is_empty() {
+            ObjectSource::Cluster
+        } else {
+            ObjectSource::Files
+        };
+        options.source_flags = self.source_flags();
         options.parallel = self.queries.into();
         options.has_charts = self.report.is_some();
         options.cache = crate::environment::cache_folder();

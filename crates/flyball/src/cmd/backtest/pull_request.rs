@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use flyball_advice::study::sizes::UNSEEN;
+use flyball_advice::advice::sizes::UNSEEN;
 use flyball_backtest::Report;
 use flyball_backtest::advised::Advised;
 use flyball_render::repository::place::{Placed, PlacedField};
@@ -32,10 +32,19 @@ pub(super) fn markdown(report: &Report, outcomes: &[Outcome<'_>], all: &Placed) 
     let (present, written): (Vec<_>, Vec<_>) = placed.partition(|(_, it)| it.is_empty());
     let mut parts = vec!["## Autoscaling advice from Flyball".to_owned()];
 
-    if outcomes.is_empty() {
-        parts
-            .push("No change is advised. Without --write, `flyball backtest` says why.".to_owned());
-    }
+    let unjudged: Vec<_> = report
+        .unjudged()
+        .map(|(title, why)| format!("{}: {}.", code(&title), escaped(why)))
+        .collect();
+    parts.extend(match (outcomes.len(), unjudged.len()) {
+        (0, 0) => {
+            Some("No change is advised. Without --write, `flyball backtest` says why.".to_owned())
+        }
+        (0, count) if count < report.rows().len() => {
+            Some("No change is advised for the services that could be judged.".to_owned())
+        }
+        _ => None,
+    });
     if !written.is_empty() {
         let services: Vec<_> = written.iter().map(|(it, _)| it.service).collect();
         parts.push(total(report, &services));
@@ -55,6 +64,7 @@ pub(super) fn markdown(report: &Report, outcomes: &[Outcome<'_>], all: &Placed) 
         ))
     });
     parts.extend(list("Not written", refused.collect()));
+    parts.extend(list("Not judged", unjudged));
 
     if !present.is_empty() {
         let names: Vec<_> = present

@@ -3,12 +3,15 @@
 use std::collections::BTreeMap;
 use std::mem;
 
-use flyball_advice::study::sizes::{Sizes, UNSEEN};
-use flyball_advice::study::{Fields, Study};
+use flyball_advice::Fields;
+use flyball_advice::advice::Advice;
+use flyball_advice::advice::sizes::{Sizes, UNSEEN};
+use flyball_advice::case::backlog::FixedBacklog;
+use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
 use flyball_lint::diff::{ShownDiff, unified_diff};
 
 use super::delivery::{self, Delivery};
-use super::sizes::SizedWorkload;
+use super::sizes::change_of_resources;
 use super::{Args, DOUBTED_UNIT, comments};
 use crate::exit::Unexpected;
 use crate::output;
@@ -31,7 +34,7 @@ pub(super) struct Changes {
     /// Those of a part of the change, whose diffs are in the text already.
     shown: Vec<ChangedFile>,
     /// Why `--write` must not change any file.
-    pub refusal: Option<String>,
+    refusal: Option<String>,
     /// What the user should check, also without `--write`.
     pub notes: Vec<String>,
 }
@@ -40,17 +43,27 @@ impl Changes {
     pub(super) fn new(
         args: &Args,
         sources: &[Source],
-        study: &Study,
-        set: &Fields,
+        hpa: &HorizontalPodAutoscaler,
+        advice: &Advice,
     ) -> crate::Result<Self> {
-        let hpa = study.with(&Fields::new());
+        let set = &advice.set;
+        let obstacle = advice
+            .queue
+            .as_ref()
+            .and_then(|queue| queue.obstacle.clone());
         let mut changes = Self {
             set: set.clone(),
+            refusal: advice
+                .backlog
+                .as_ref()
+                .map(FixedBacklog::reason)
+                .or(obstacle)
+                .or_else(|| advice.harm.clone()),
             ..Self::default()
         };
 
         for source in sources.iter().filter(|_| !set.is_empty()) {
-            let change = delivery::of(&args.scenario, source, &hpa, set, args.write)?;
+            let change = delivery::of(&args.scenario, source, hpa, set, args.write)?;
             let refusal = changes.add(args, vec![change], source, args.write)?;
 
             // A built-in scenario is only there to be looked at.
@@ -113,11 +126,10 @@ impl Changes {
     pub(super) fn add_sizes(
         &mut self,
         args: &Args,
-        study: &Study,
-        workload: &SizedWorkload<'_>,
+        hpa: &HorizontalPodAutoscaler,
+        source: &Source,
         sizes: &Sizes,
     ) -> crate::Result<()> {
-        let source = workload.source;
         let is_wanted = args.write && (args.resize || args.lower_minimum);
         let flag = if args.lower_minimum {
             "--lower-minimum"
@@ -142,14 +154,19 @@ impl Changes {
         fields.extend(sizes.fields());
         let mut parts = Vec::new();
         if !sizes.resources().is_empty() {
-            parts.push(workload.change_of_resources(&args.scenario, sizes, is_wanted));
+            parts.push(change_of_resources(
+                &args.scenario,
+                source,
+                hpa,
+                sizes,
+                is_wanted,
+            ));
         }
         let is_placed = matches!(parts[..], [Delivery::Unplaced(_)]) && !self.files.is_empty();
         if !sizes.fields().is_empty() || is_placed {
-            let hpa = study.with(&Fields::new());
             parts.insert(
                 0,
-                delivery::of(&args.scenario, source, &hpa, &fields, is_wanted)?,
+                delivery::of(&args.scenario, source, hpa, &fields, is_wanted)?,
             );
         }
 
@@ -202,7 +219,7 @@ impl Changes {
     }
 
     /// Writes all files, or fails.
-    pub(super) fn write(&self, args: &Args, study: &Study) -> crate::Result<()> {
+    pub(super) fn write(&self, args: &Args, hpa: &HorizontalPodAutoscaler) -> crate::Result<()> {
         if let Some(why) = self.refusal.as_deref().map(output::harmless) {
             return Err(Unexpected(format!("nothing was written: {why}")).into());
         }
@@ -210,7 +227,7 @@ impl Changes {
             return Ok(());
         }
 
-        let hpa = study.with(&Fields::new()).metadata;
+        let hpa = &hpa.metadata;
         // A scenario puts an autoscaler without a namespace into this one.
         let namespace = if hpa.namespace == "default" {
             ""

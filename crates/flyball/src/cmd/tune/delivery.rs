@@ -3,12 +3,11 @@
 
 use std::path::Path;
 
-use flyball_advice::selection::is_manifest_of;
-use flyball_advice::study::Fields;
+use flyball_advice::Fields;
+use flyball_advice::selection::workload_of;
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
 use flyball_lint::fix::valid::new_problem;
 use flyball_manifest::change::Change;
-use flyball_manifest::keda::{SCALED_OBJECT, ScaledObject};
 use flyball_manifest::objects::Object;
 use flyball_manifest::{Node, Report};
 use flyball_render::repository::place::Wanted;
@@ -82,7 +81,7 @@ pub(super) fn of(
     set: &Fields,
     wants_file: bool,
 ) -> crate::Result<Delivery> {
-    let Some(workload) = workload_of(source, hpa) else {
+    let Some(workload) = workload_of(source.document.value(), hpa) else {
         return Ok(not_in_files());
     };
 
@@ -102,37 +101,8 @@ pub(super) fn of(
     }
 }
 
-/// The index of the scenario's workload with this autoscaler.
-pub(super) fn workload_of(source: &Source, hpa: &HorizontalPodAutoscaler) -> Option<usize> {
-    let workloads = source.document.value()["workloads"].as_array()?;
-    workloads
-        .iter()
-        .position(|workload| is_tuned(hpa, &workload["hpa"]))
-}
-
-/// The HPA or ScaledObject in which the user has written this autoscaler.
-pub(super) fn manifest<'s>(source: &'s Source, hpa: &HorizontalPodAutoscaler) -> Option<&'s Value> {
-    let workload = workload_of(source, hpa)?;
-
-    Some(match &source.origin {
-        Origin::Manifests(objects) => &manifest_of_workload(objects, workload)?.value,
-        Origin::File(_) | Origin::BuiltIn(_) => {
-            &source.document.value()["workloads"][workload]["hpa"]
-        }
-    })
-}
-
 fn not_in_files() -> Delivery {
     Delivery::impossible("the tuned autoscaler is not in the files: check the flags --set")
-}
-
-/// Whether a manifest is this autoscaler, or the ScaledObject of which it is made.
-fn is_tuned(hpa: &HorizontalPodAutoscaler, manifest: &Value) -> bool {
-    if manifest["kind"] == SCALED_OBJECT {
-        is_manifest_of(&ScaledObject::read(manifest).unpaused, hpa)
-    } else {
-        is_manifest_of(manifest, hpa)
-    }
 }
 
 fn text(file: &Path) -> crate::Result<String> {

@@ -1,0 +1,362 @@
+//! The rules for memory. The kubelet first evicts the pods that use more than they request.
+//!
+//! No margin is always enough, so advice never lowers the limit. The margins were chosen on 1,042 pairs of weeks of virtual machines.
+
+use flyball_api::pod::admitted::ResourceBound;
+use flyball_core::metric::Aim;
+use flyball_manifest::scaled_workload::Input;
+use flyball_manifest::scaled_workload::container::ContainerResources;
+use flyball_sim::number::float;
+
+use super::change::{Change, Origin};
+use super::finding::{Check, Finding, fail_if, named_if_absent, required};
+use super::when;
+use crate::candidate::Candidate;
+use crate::case::Case;
+use crate::case::record::memory::{DAY_HOURS, MIB, MemoryRecord, RECORD_HOURS, memory_in_words};
+
+/// The margins above the peak, by the hours of the record. A few hours may be missing.
+const MARGINS: [(usize, f64); 2] = [(RECORD_HOURS - 12, 1.3), (7 * DAY_HOURS - 6, 1.5)];
+
+const SMALLEST_REQUEST: f64 = 64.0 * MIB;
+
+/// Memory grows if the daily peak rose by this factor between the halves of the record.
+const TREND: f64 = 1.1;
+/// Memory also grows if a container gains this part each day. Two weeks of that use up the margin.
+const LEAK_PER_DAY: f64 = 0.02;
+/// A slower leak must fit the request for so many days without a deploy, as over the end of a year.
+const FREEZE_DAYS: f64 = 21.0;
+
+/// From this many times the recorded load of a pod on, its memory may be higher, too.
+const MORE_LOAD: f64 = 1.1;
+/// The margin for a peak that is compared with a limit or a target.
+const RESERVE: f64 = 1.1;
+
+const NO_RECORD: &str = "the input has no memory usage of single pods";
+
+/// A record that is long enough for a smaller request.
+struct LongRecord<'r> {
+    record: &'r MemoryRecord,
+    margin: f64,
+    daily_gain: f64,
+}
+
+fn long_record(case: &Case) -> Result<LongRecord<'_>, Finding> {
+    let record = required(&case.record.memory, NO_RECORD)?;
+    let margin = MARGINS
+        .into_iter()
+        .find(|(hours, _)| record.hourly_peaks.len() >= *hours);
+
+    Ok(LongRecord {
+        record,
+        margin: margin
+            .ok_or_else(|| {
+                Finding::missing("a smaller memory request needs a week of memory usage")
+            })?
+            .1,
+        daily_gain: record.daily_gain().ok_or_else(|| {
+            Finding::missing("no container has lived for 60 hours, so a leak would not show")
+        })?,
+    })
+}
+
+impl Case {
+    /// Whether the record or a present pod shows an OOM kill of this container.
+    pub(crate) fn was_oom_killed(&self, container: &str) -> bool {
+        let of_pods = self.workload.pods.read().map(|pods| &pods.oom_killed);
+        self.record
+            .oom_killed
+            .read()
+            .into_iter()
+            .chain(of_pods)
+            .flatten()
+            .any(|name| name == container)
+    }
+
+    /// The smallest request with which no memory target keeps one pod more than a candidate's minimum, if the main container has this `peak`.
+    pub(crate) fn silent_memory_request(&self, candidate: &Candidate, peak: f64) -> f64 {
+        let main = candidate.main();
+        let pods = f64::from(candidate.minimum().max(1));
+        let part = pods / (pods + 1.0);
+
+        let peaks = self
+            .record
+            .memory
+            .read()
+            .into_iter()
+            .flat_map(|record| &record.peaks);
+        let used_by_others: f64 = peaks
+            .filter(|(name, _)| **name != main.name)
+            .map(|(_, peak)| peak)
+            .sum();
+        let pod = self.workload_of(candidate).pod_with(&candidate.containers);
+        let requested_by_others = float(
+            pod.total(ResourceBound::Request, "memory").unwrap_or(0) / 1000 - main.memory_request,
+        );
+
+        let needed = candidate.metrics_of("memory").map(|metric| {
+            let (used, requested) = match metric.container() {
+                None => (RESERVE * peak + used_by_others, requested_by_others),
+                Some(name) if **name == *main.name => (RESERVE * peak, 0.0),
+                Some(_) => return 0.0,
+            };
+
+            match metric.aim() {
+                Aim::Utilization(percent) => used / (f64::from(percent) / 100.0 * part) - requested,
+                Aim::AverageValue(milli) if used > float(milli) / 1000.0 * part => f64::INFINITY,
+                _ => 0.0,
+            }
+        });
+        needed.fold(0.0, f64::max)
+    }
+
+    /// The main container's peak if a pod gets `more` times the load. Only a long life without a kill shows a part that doesn't grow.
+    fn memory_peak_with(&self, record: &MemoryRecord, more: f64) -> f64 {
+        let knows_floor =
+            record.daily_gain().is_some() && !self.was_oom_killed(&self.unchanged.main().name);
+        record.peak_with(more, if knows_floor { record.lowest() } else { 0.0 })
+    }
+}
+
+pub(super) fn check_oom_kills(change: Change<'_>) -> Check {
+    const SUBJECT: &str = "OOM kills";
+    let case = change.case;
+
+    when::with_less_memory(change).try_for_each(|(new, _)| {
+        fail_if(case.was_oom_killed(&new.name), || {
+            format!(
+                "the container {} was OOM-killed, so its real peak is unknown",
+                new.name
+            )
+        })
+    })?;
+
+    match (&case.record.oom_killed, &case.workload.pods) {
+        (Input::Absent, Input::Read(_)) => Err(Finding::beyond_input("OOM kills of earlier pods")),
+        (Input::Absent, pods) => named_if_absent(pods, SUBJECT).map(drop),
+        (recorded, _) => named_if_absent(recorded, SUBJECT).map(drop),
+    }
+}
+
+pub(super) fn check_record(change: Change<'_>) -> Check {
+    long_record(change.case).map(drop)
+}
+
+pub(super) fn check_growth(change: Change<'_>) -> Check {
+    let LongRecord {
+        record, daily_gain, ..
+    } = long_record(change.case)?;
+    let trend = record.trend();
+
+    fail_if(trend > TREND, || {
+        format!(
+            "the daily peak of memory has risen by {:.0}%",
+            (trend - 1.0) * 100.0
+        )
+    })?;
+    fail_if(daily_gain > LEAK_PER_DAY, || {
+        format!(
+            "a container gains {:.0}% of memory a day, which may be a leak",
+            daily_gain * 100.0
+        )
+    })
+}
+
+/// A JVM uses its initial heap as soon as the old generation fills, however little the record shows.
+pub(super) fn check_heap(change: Change<'_>) -> Check {
+    let case = change.case;
+    let lowered: Vec<_> = when::with_less_memory(change)
+        .map(|(new, _)| &new.name)
+        .collect();
+    let mut unread_config_map = None;
+
+    for (new, container) in change
+        .new
+        .containers
+        .iter()
+        .zip(&change.workload().containers)
+    {
+        let jvm = &container.jvm;
+        let is_lowered = lowered.contains(&&new.name);
+
+        let heap = match jvm.committed_heap(new.memory_limit) {
+            Ok(heap) => heap,
+            Err(_)
+                if !is_lowered
+                    || jvm
+                        .largest_heap(new.memory_limit)
+                        .is_some_and(|heap| heap <= float(new.memory_request)) =>
+            {
+                continue;
+            }
+            Err(why) => return Err(Finding::missing(why)),
+        };
+        let todays_excess = case.workload.container(&new.name).and_then(|old| {
+            Some(
+                old.jvm.committed_heap(old.resources.memory_limit).ok()?
+                    - reserved_memory(&old.resources),
+            )
+        });
+
+        fail_if(
+            heap - reserved_memory(new) > todays_excess.unwrap_or(0.0).max(0.0),
+            || {
+                format!(
+                    "the JVM of the container {} commits a heap of {}, but would only be sure of {}",
+                    new.name,
+                    memory_in_words(heap),
+                    memory_in_words(reserved_memory(new))
+                )
+            },
+        )?;
+        unread_config_map = unread_config_map.or_else(|| {
+            jvm.missing_config_map
+                .as_ref()
+                .filter(|_| is_lowered && !jvm.is_present)
+        });
+    }
+
+    unread_config_map.map_or(Ok(()), |name| {
+        Err(Finding::beyond_input(format!(
+            "flags of a JVM in the ConfigMap {name}"
+        )))
+    })
+}
+
+/// The bytes that a node keeps for a container.
+fn reserved_memory(container: &ContainerResources) -> f64 {
+    float(
+        container
+            .memory_request
+            .min(container.memory_limit.unwrap_or(i64::MAX)),
+    )
+}
+
+/// A committed heap counts as a peak.
+pub(super) fn check_margin(change: Change<'_>) -> Check {
+    let LongRecord {
+        record,
+        margin,
+        daily_gain,
+    } = long_record(change.case)?;
+    let main = change.new.main();
+    let margin = margin.max(RESERVE * (1.0 + daily_gain * FREEZE_DAYS));
+    let request = float(main.memory_request);
+
+    fail_if(
+        request < (margin * record.peak()).max(SMALLEST_REQUEST),
+        || {
+            format!(
+                "pods use up to {}, and need a margin",
+                memory_in_words(record.peak())
+            )
+        },
+    )?;
+
+    let heap = change
+        .workload()
+        .main()
+        .and_then(|container| container.jvm.committed_heap(main.memory_limit).ok());
+    let heap = heap.unwrap_or(0.0);
+    fail_if(request < margin * heap, || {
+        format!(
+            "its JVM commits a heap of {}, and needs a margin",
+            memory_in_words(heap)
+        )
+    })
+}
+
+pub(super) fn check_usage(change: Change<'_>) -> Check {
+    let record = named_if_absent(&change.case.record.memory, "the usage of memory")?;
+
+    when::with_less_memory(change).try_for_each(|(new, old)| {
+        let name = &new.name;
+        let peak = record.peaks.get(name).ok_or_else(|| Finding::missing(format!("the record has no memory usage of the container {name}")))?;
+        let used = memory_in_words(*peak);
+
+        let limit = new.memory_limit.filter(|_| new.memory_limit != old.memory_limit).map_or(f64::INFINITY, float);
+        fail_if(limit < *peak, || {
+            format!("the container {name} has used {used} of memory, and would be OOM-killed at its limit of {}", memory_in_words(limit))
+        })?;
+
+        let request = float(new.memory_request);
+        fail_if(new.memory_request < old.memory_request && request < *peak, || {
+            format!("the container {name} has used {used} of memory, so with a request of {}, a full node evicts its pods first", memory_in_words(request))
+        })
+    })
+}
+
+/// Fails if a pod with more than the recorded load could run out of memory. Pods that are above their request already are held to their
+/// limit, and so are sidecars.
+pub(super) fn check_busier_pods(change: Change<'_>) -> Check {
+    let more = change.more_load();
+    if more <= MORE_LOAD {
+        return Ok(());
+    }
+
+    let percent = (more - 1.0) * 100.0;
+    fail_if(when::lowers_memory_request(change), || {
+        format!("a pod gets {percent:.0}% more load than in the record")
+    })?;
+    let record = named_if_absent(&change.case.record.memory, "the memory of busier pods")?;
+
+    let main = change.new.main();
+    let room = match main.memory_limit {
+        Some(limit) if record.peak() > float(main.memory_request) => limit,
+        _ => main.memory_request,
+    };
+    let needed = RESERVE * change.case.memory_peak_with(record, more);
+    fail_if(needed > float(room), || {
+        format!(
+            "a pod would get {percent:.0}% more load, and might then need {} of memory",
+            memory_in_words(needed)
+        )
+    })?;
+
+    change.new.containers.iter().skip(1).try_for_each(|sidecar| {
+        let name = &sidecar.name;
+        let needed = RESERVE * more * record.peaks.get(name).copied().unwrap_or(0.0);
+        fail_if(sidecar.memory_limit.is_some_and(|limit| needed > float(limit)), || {
+            format!("a pod would get {percent:.0}% more load, and its container {name} might then need {} of memory", memory_in_words(needed))
+        })
+    })
+}
+
+/// A larger request lets a memory target remove pods. It adds them again if fewer ones need more memory, but the limit must bear that
+/// until then.
+pub(super) fn check_limit_of_fewer_pods(change: Change<'_>) -> Check {
+    let record = required(&change.case.record.memory, NO_RECORD)?;
+    let main = change.new.main();
+    let needed = record
+        .peak_with(change.more_load(), record.lowest())
+        .max(float(main.memory_request));
+
+    fail_if(
+        main.memory_limit.is_some_and(|limit| needed > float(limit)),
+        || {
+            format!(
+                "fewer pods may need {} of memory each, which is above their limit",
+                memory_in_words(needed)
+            )
+        },
+    )
+}
+
+/// Fails unless the memory targets stay silent, so that the replay needs no model of memory.
+pub(super) fn check_target(change: Change<'_>) -> Check {
+    let case = change.case;
+    let record = required(
+        &case.record.memory,
+        "it also scales on memory, and the input doesn't show how much of that other pods would use",
+    )?;
+    let holds_pods = |candidate: &Candidate, more| {
+        float(candidate.main().memory_request)
+            < case.silent_memory_request(candidate, case.memory_peak_with(record, more))
+    };
+
+    let is_known_today = change.origin == Origin::User && holds_pods(change.today, 1.0);
+    fail_if(
+        !is_known_today && holds_pods(change.new, change.more_load()),
+        || "the memory target could then hold more pods than the minimum",
+    )
+}

@@ -1,0 +1,149 @@
+//! Whether the LimitRanges and the quotas of a namespace admit the pods of a change.
+
+use flyball_api::pod::limit_range::{BrokenConstraint, broken_constraints};
+use flyball_api::pod::quota::QuotaRoom;
+use flyball_manifest::scaled_workload::Input;
+use flyball_sim::number::count;
+
+use super::change::{Change, Origin};
+use super::finding::{Check, fail_for, fail_if, named_if_absent};
+use super::when;
+use crate::candidate::Candidate;
+use crate::case::Case;
+
+const QUOTAS: &str = "ResourceQuotas";
+
+pub(super) fn check_limit_ranges(change: Change<'_>) -> Check {
+    named_if_absent(&change.workload().limit_ranges, "LimitRanges")?;
+
+    // Advice replaces the pods, so it must not even meet a constraint that today's break.
+    let broken_today = if change.origin == Origin::User {
+        broken_by(change.case, change.today)
+    } else {
+        Vec::new()
+    };
+    let broken = broken_by(change.case, change.new)
+        .into_iter()
+        .find(|constraint| !broken_today.contains(constraint));
+
+    fail_for(broken.map(|BrokenConstraint { range, container, resource, field, allowed, .. }| {
+        let whose = container.map_or_else(|| "the sum of the containers".to_owned(), |name| format!("the container {name}"));
+        format!("the LimitRange {range} would reject the pods: {whose} breaks its {field} of {allowed} for {resource}")
+    }))
+}
+
+/// The record may lack a limit of an injected sidecar, which the API server has admitted.
+fn broken_by(case: &Case, candidate: &Candidate) -> Vec<BrokenConstraint> {
+    let workload = case.workload_of(candidate);
+    let pod = workload.pod_with(&candidate.containers);
+    let is_injected = |name: &str| {
+        workload
+            .container(name)
+            .is_some_and(|container| container.is_injected)
+    };
+
+    let ranges = workload.limit_ranges.read().into_iter().flatten();
+    let broken = ranges.flat_map(|range| broken_constraints(range, &pod));
+    broken
+        .filter(|constraint| {
+            !(constraint.lacks_value && constraint.container.as_deref().is_some_and(is_injected))
+        })
+        .collect()
+}
+
+/// The pods that a maximum needs, and those that a quota allows.
+struct QuotaFit {
+    needed: i32,
+    allowed: i32,
+    /// The quota in a sentence.
+    quota: String,
+}
+
+/// Fails if a quota refuses the pods, or has less of the room that the maximum needs than today.
+pub(super) fn check_quota(change: Change<'_>) -> Check {
+    let case = change.case;
+    change.fail_if_caused(|candidate| {
+        let room = room_for(case, candidate)?;
+        let (quota, entry) = room.required()?;
+        Some(format!(
+            "the ResourceQuota {quota} refuses pods with a container that lacks {entry}"
+        ))
+    })?;
+
+    let share = |fit: &QuotaFit| f64::from(fit.allowed) / f64::from(fit.needed.max(1));
+    let todays_share = quota_fit(case, change.today).map_or(1.0, |fit| share(&fit).min(1.0));
+    let too_small = quota_fit(case, change.new).filter(|fit| share(fit) < todays_share);
+
+    let maximum = change.new.maximum();
+    fail_for(too_small.map(|QuotaFit { needed, allowed, quota }| {
+        if needed > maximum {
+            format!("a maximum of {maximum} and a rollout need {needed} pods, but {quota} allows only {allowed}")
+        } else {
+            format!("{quota} allows only {allowed} pods, which is too few for a maximum of {maximum}")
+        }
+    }))?;
+    named_if_absent(&change.workload().quotas, QUOTAS).map(drop)
+}
+
+fn room_for(case: &Case, candidate: &Candidate) -> Option<QuotaRoom> {
+    let quotas = case.workload_of(candidate).quotas.read()?.as_ref()?;
+    Some(quotas.room_for(&candidate.containers))
+}
+
+/// `None` if no quota is known to limit the pods. A scenario has no objects, but can have their number.
+fn quota_fit(case: &Case, candidate: &Candidate) -> Option<QuotaFit> {
+    let maximum = candidate.maximum();
+    let Some(room) = room_for(case, candidate) else {
+        let allowed = case.simulated_target(candidate).quota?;
+        return Some(QuotaFit {
+            needed: maximum,
+            allowed,
+            quota: "the quota".to_owned(),
+        });
+    };
+
+    room.allowed().map(|allowed| QuotaFit {
+        needed: maximum.saturating_add(room.rollout(maximum).needed),
+        allowed: allowed.pods,
+        quota: format!("the ResourceQuota {}", allowed.quota),
+    })
+}
+
+/// New sizes must leave the quotas room for all autoscalers of the namespace at their maximums, with the whole surge of a rollout.
+///
+/// Each of them may get a higher maximum in the same run, so this one only takes an equal share of the free room.
+pub(super) fn check_shared_quota(change: Change<'_>) -> Check {
+    let Change {
+        case, today, new, ..
+    } = change;
+    let changes_pods =
+        new.main().cpu_request != today.main().cpu_request || when::advises_more_memory(change);
+    let changes_limit = new.main().cpu_limit != today.main().cpu_limit;
+
+    // A quota that is too small already is no reason to leave the pods throttled, unless the limit is what it counts.
+    let quotas = match &case.workload.quotas {
+        Input::Read(Some(quotas))
+            if changes_pods || changes_limit && quotas.counts("limits.cpu") =>
+        {
+            quotas
+        }
+        other if changes_pods || changes_limit => return named_if_absent(other, QUOTAS).map(drop),
+        _ => return Ok(()),
+    };
+
+    let maximum = new.maximum();
+    let room = quotas.room_for(&new.containers);
+    let pods = maximum.saturating_add(room.rollout(maximum).added);
+    fail_for(room.allowed().filter(|allowed| allowed.pods < pods).map(|allowed| {
+        format!("a maximum of {maximum} and a rollout need {pods} pods, which the ResourceQuota {} doesn't allow", allowed.quota)
+    }))?;
+
+    let own = quotas.neighbours.len();
+    let growth = maximum.saturating_sub(today.maximum()).max(0);
+    let mut rooms = quotas.neighbours.clone();
+    rooms.push((room, pods.saturating_add(growth.saturating_mul(count(own)))));
+
+    QuotaRoom::overbooked(&rooms).into_iter().try_for_each(|(name, users)| {
+        fail_if(users.contains(&own), || format!("the ResourceQuota {name} has too little room for the maximums of the namespace and their rollouts"))
+    })
+}
