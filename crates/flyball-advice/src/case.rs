@@ -37,6 +37,7 @@ use crate::error::{CaseError, TuneError};
 use crate::evaluate::{Evaluator, Measured};
 use crate::knob::{Knob, Part, Room, Way, knobs};
 use crate::load::{Load, Loads};
+use crate::propose::sizes::Choice;
 use crate::selection::find;
 
 /// One autoscaler with its workload, and the loads on which candidates are chosen and judged.
@@ -65,7 +66,7 @@ pub struct Case {
     /// Today's settings with the maximum that they need. The search for other fields begins there.
     pub(crate) baseline: OnceLock<Candidate>,
     /// The whole advice, if a proposal has to be compared with it.
-    pub(crate) advised: OnceLock<Candidate>,
+    pub(crate) advised: OnceLock<Choice>,
 }
 
 /// The worlds of a case, each with the index of the autoscaler.

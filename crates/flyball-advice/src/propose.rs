@@ -11,7 +11,6 @@ use flyball_sim::number::index;
 
 use self::queue::QueueSearch;
 use self::settings::SettingsSearch;
-use crate::candidate::Candidate;
 use crate::case::Case;
 
 /// The syncs that all candidates of a usual search may simulate together, for a short load.
@@ -52,8 +51,8 @@ impl Case {
                 .is_none_or(|queue| queue.obstacle.is_none())
     }
 
-    /// The candidate that a usual search advises, with its sizes.
-    pub(crate) fn advised_candidate(&self) -> &Candidate {
+    /// What a usual search advises.
+    pub(crate) fn usual_choice(&self) -> &sizes::Choice {
         self.advised.get_or_init(|| {
             let budget = Budget {
                 candidates: self.usual_candidates(),
@@ -64,7 +63,7 @@ impl Case {
                 Some(queue) => QueueSearch::new(self, queue, budget).run().candidate,
                 None => SettingsSearch::new(self, budget).run(),
             };
-            sizes::choose(self, &settings, false).whole
+            sizes::choose(self, &settings, false)
         })
     }
 }

@@ -32,6 +32,8 @@ pub struct ProposalReview {
     pub rules: Vec<ReviewedRule>,
     /// The subjects that the input can't show, such as `OOM kills`.
     pub not_checked: Vec<String>,
+    /// Whether a recorded backlog would be another one with the proposal. No replay shows anything then.
+    pub changes_backlog: bool,
     /// Whether its cost only passes because Flyball's own advice costs as much.
     pub costs_like_advice: bool,
     candidate: Candidate,
@@ -74,14 +76,16 @@ pub fn review(
     world: World,
     workload: ScaledWorkload,
 ) -> Result<ProposalReview, InputError> {
-    // A recorded backlog would be another one with the proposal, so no replay shows anything.
     let has_backlog = FixedBacklog::of(&world, 0).is_some();
     let candidate = proposed_candidate(case, world, workload)?;
     let change = Change::of_user(case, &candidate);
+    let changes_backlog = has_backlog
+        && (*candidate.autoscaler.hpa != *case.hpa()
+            || case.pod_size(&candidate) != case.pod_size(&case.unchanged));
 
     let objections = change
         .findings()
-        .filter(|objection| objection.stops() && !(has_backlog && objection.rule.needs_replay));
+        .filter(|objection| objection.stops() && !(changes_backlog && objection.rule.needs_replay));
     let mut rules: Vec<_> = objections
         .map(|objection| ReviewedRule::new(case, &objection))
         .collect();
@@ -99,7 +103,8 @@ pub fn review(
         proposed: case.compared_usage(&candidate),
         rules,
         not_checked: change.not_checked(),
-        costs_like_advice: !has_backlog && is_excused_by_advice(change),
+        changes_backlog,
+        costs_like_advice: !changes_backlog && is_excused_by_advice(change),
         candidate,
     })
 }

@@ -2,7 +2,7 @@
 //!
 //! A rule passes, fails, or is not checked ([`finding`]). Any failure withholds advice. A proposal only fails for a rule of harm.
 //!
-//! To add a rule, write its check in the file for its subject, add its row here, and add its row to `rules/tests.rs`.
+//! To add a rule, write its check in the file for its subject, add its row here, and add its rows to `rules/tests.rs`.
 
 pub(crate) mod change;
 pub(crate) mod finding;
@@ -67,6 +67,7 @@ pub(crate) static RULES: &[Rule] = &[
     // What the workload's objects have against a change.
     Rule::caution("lowest-minimum", "nothing to save", when::lowers_minimum, replicas::check_lowest_minimum).with_id(NOTHING_TO_SAVE),
     Rule::caution("pod-template", "what can't be read", when::advises_resources, workload::check_template),
+    Rule::harm("unknown-pods", "what can't be read", "changes unknown pods", when::proposes_other_pods, workload::check_known_containers),
     Rule::caution("vertical-autoscaler", "requests that others set", when::changes_resources, workload::check_vertical).with_id("set-by-others"),
     Rule::caution("set-by-others", "requests that others set", when::changes_resources, workload::check_platform_and_webhooks),
     Rule::caution("guaranteed", "the QoS class Guaranteed", when::changes_resources, workload::check_guaranteed),
@@ -96,7 +97,8 @@ pub(crate) static RULES: &[Rule] = &[
     Rule::caution("jvm", "JVMs without a CPU limit", when::changes_resources, workload::check_jvm_processors),
     Rule::harm("start", "slow starts", "a start no longer fits its probes", when::may_fail_start, start::check_deadline),
     Rule::caution("warm-up", "the warm-up of new pods", when::lowers_cpu_request, start::check_warm_up),
-    Rule::harm("limit-range", "LimitRanges", "a LimitRange rejects the pods", when::changes_resources, policies::check_limit_ranges),
+    Rule::harm("request-above-limit", "limits", "a request is above its limit", when::changes_resources, policies::check_own_limits),
+    Rule::harm("limit-range", "LimitRanges", "a LimitRange rejects the pods", when::may_break_limit_range, policies::check_limit_ranges),
     Rule::harm("quota", "quotas", "a quota is too small", when::may_exceed_quota, policies::check_quota),
     Rule::caution("shared-quota", "quotas", when::advises_resources, policies::check_shared_quota).with_id("quota"),
 
@@ -121,7 +123,7 @@ pub(crate) static RULES: &[Rule] = &[
 /// One row of the table.
 #[derive(Debug)]
 pub(crate) struct Rule {
-    /// What `--allow-rule` and the manual call it. No two rules have the same.
+    /// What `--allow-rule` and the JSON of a proposal call it. No two rules have the same.
     pub name: &'static str,
     /// What the JSON of advice calls it. Related rules can share one.
     pub id: &'static str,

@@ -81,14 +81,16 @@ impl Judge<'_> {
 
         let judgement = match (
             &replayed.misfit,
-            &self.subject.proposal,
+            self.subject.proposal.as_deref().zip(self.proposed_workload),
             self.options.load_factor,
         ) {
             // The cause of the misfit says more than a backlog, but the row keeps the way to advice.
             (Some(why), ..) => Ok(self
                 .without_results(&replayed, Outcome::NoFit, why.clone())
                 .with_backlog(replayed.backlog.as_ref())),
-            (None, Some(proposal), _) => self.judge_proposal(&replayed, proposal),
+            (None, Some((proposal, workload)), _) => {
+                self.judge_proposal(&replayed, proposal, workload)
+            }
             (None, None, Some(factor)) => self.judge_more_load(&replayed, factor),
             (None, None, None) => self.advise(&replayed, past_change.as_ref(), effort),
         };
@@ -127,7 +129,7 @@ impl Judge<'_> {
         let lacks = |it: &&Metric| it.aim == Aim::Utilization && model::request(&pod, it).is_none();
         if let Some(Metric { name, .. }) = metrics.iter().find(lacks) {
             return Err(format!(
-                "neither the record nor the manifests have a {name} request for each container"
+                "neither the record nor the manifests have a {name} request for each container, and without one, an autoscaler can't compute the utilization"
             ));
         }
 

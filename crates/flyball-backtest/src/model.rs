@@ -185,9 +185,9 @@ impl Model<'_> {
             both.for_each(|(value, ready)| *value = (*value - idle * ready).max(0.0));
         }
         if metric.source != MetricType::Memory {
-            values
-                .iter_mut()
-                .for_each(|value| *value *= self.load_factor);
+            for value in &mut values {
+                *value *= self.load_factor;
+            }
         }
         values
     }

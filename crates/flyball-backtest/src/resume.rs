@@ -106,6 +106,8 @@ fn key(subject: &Subject) -> u64 {
         subject.pod(),
         &subject.request_policies,
         &subject.availability,
+        &subject.workload["progressDeadlineSeconds"],
+        subject.shared_settings(),
     );
     hash(&serde_json::json!([parts, proposal]).to_string())
 }

@@ -136,7 +136,17 @@ struct Recorded {
 /// Why one subject has no record.
 struct NoRecord {
     why: String,
-    is_failed_query: bool,
+    /// Whether something has failed, and is not only missing.
+    is_failure: bool,
+}
+
+impl NoRecord {
+    fn into_row(self, subject: &Subject) -> Row {
+        Row {
+            failed_query: self.is_failure.then(|| self.why.clone()),
+            ..Row::without_replay(subject, Judgement::new(Outcome::Unknown, self.why))
+        }
+    }
 }
 
 impl Backtest {
@@ -225,13 +235,7 @@ impl Backtest {
                     self.finished.add(subject, &made);
                     made
                 }
-                Err(NoRecord {
-                    why,
-                    is_failed_query,
-                }) => Row {
-                    failed_query: is_failed_query.then(|| why.clone()),
-                    ..Row::without_replay(subject, Judgement::new(Outcome::Unknown, why))
-                },
+                Err(missing) => missing.into_row(subject),
             });
             done.fetch_add(1, Ordering::Relaxed);
         }
@@ -269,13 +273,13 @@ impl Backtest {
             let search =
                 move |judge: &Judge<'_>| judge.row(&Effort::Full(&|| clock.elapsed() < deadline));
             let made = self.source.judge(subject, cpu_rate(row), search).await?;
-            // If its record can't be read again, the result of the quick search stands.
-            if let Some(made) = made
-                .ok()
-                .filter(|made| made.judgement.searched && made.failed_query.is_none())
-            {
-                self.finished.add(subject, &made);
-                *row = made;
+            match made.unwrap_or_else(|missing| missing.into_row(subject)) {
+                made if made.failed_query.is_some() => *row = made,
+                made if made.judgement.searched => {
+                    self.finished.add(subject, &made);
+                    *row = made;
+                }
+                _ => {}
             }
 
             done.fetch_add(1, Ordering::Relaxed);
@@ -428,6 +432,7 @@ impl HistoryReader {
 
         Ok(match self.judge(subject, CpuRate::Smoothed, quick).await? {
             Ok(row) if row.fit.is_some_and(|fit| fit.is_good()) => Ok(row),
+            Err(missing) if missing.is_failure => Err(missing),
             _ => first,
         })
     }
@@ -444,14 +449,14 @@ impl HistoryReader {
             Err(Unread::Missing(why)) => {
                 return Ok(Err(NoRecord {
                     why,
-                    is_failed_query: false,
+                    is_failure: false,
                 }));
             }
             Err(Unread::Query(error)) if ends_the_run(&error) => return Err(error.into()),
             Err(Unread::Query(error)) => {
                 return Ok(Err(NoRecord {
                     why: without_secrets(&error.to_string()),
-                    is_failed_query: true,
+                    is_failure: true,
                 }));
             }
         };
@@ -473,7 +478,7 @@ impl HistoryReader {
         });
         Ok(done.await.map_err(|why| NoRecord {
             why: format!("its simulation has failed: {why}"),
-            is_failed_query: false,
+            is_failure: true,
         }))
     }
 

@@ -89,7 +89,8 @@ impl Subject {
     }
 
     /// The subjects are sorted by their namespace.
-    fn add_surroundings(subjects: &mut [Self], objects: &[&Value]) {
+    fn add_surroundings<'s>(subjects: impl IntoIterator<Item = &'s mut Self>, objects: &[&Value]) {
+        let mut subjects = Vec::from_iter(subjects);
         let is_policy = |object: &&Value| REQUEST_POLICIES.contains(&text(object, "/kind"));
 
         for group in subjects.chunk_by_mut(|one, next| one.namespace() == next.namespace()) {
@@ -125,6 +126,17 @@ impl Subject {
                 subject.neighbours = neighbours.clone();
             }
         }
+    }
+
+    /// The quotas and ConfigMaps of its namespace, without what changes all the time.
+    pub(crate) fn shared_settings(&self) -> Vec<[&Value; 2]> {
+        let shared = self
+            .neighbours
+            .iter()
+            .filter(|object| object["kind"] == "ResourceQuota" || object["kind"] == "ConfigMap");
+        shared
+            .map(|object| [&object["spec"], &object["data"]])
+            .collect()
     }
 
     /// Its workload as the rules see it, and the same with the proposed manifests. The `live` objects are its pods and ConfigMaps.
@@ -213,7 +225,11 @@ impl Subject {
 
             new.set_controller(old.scaled_by);
             let is_meant = is_named || old != new;
-            old.obstacle = old.obstacle.or_else(|| new.obstacle.clone());
+            old.obstacle = old
+                .obstacle
+                .clone()
+                .or_else(|| new.obstacle.clone())
+                .or_else(|| new.lost_target(&old, proposal, namespace));
             old.proposal = Some(Box::new(new));
             is_meant.then_some(old)
         };
@@ -228,13 +244,36 @@ impl Subject {
             .copied()
             .filter(|object| object["kind"] != "Pod")
             .collect();
-        for proposal in subjects
-            .iter_mut()
-            .filter_map(|subject| subject.proposal.as_deref_mut())
-        {
-            Self::add_surroundings(std::slice::from_mut(proposal), &after);
-        }
+        Self::add_surroundings(
+            subjects
+                .iter_mut()
+                .filter_map(|subject| subject.proposal.as_deref_mut()),
+            &after,
+        );
         subjects
+    }
+
+    /// Why this proposed form doesn't have the workload that its author means. `default` is the namespace of manifests without one.
+    fn lost_target(&self, today: &Self, proposal: &[Value], default: &str) -> Option<String> {
+        let target = &self.hpa["spec"]["scaleTargetRef"];
+        let (kind, name) = (text(target, "/kind"), text(target, "/name"));
+        if self.workload.is_null() && !today.workload.is_null() {
+            return Some(format!(
+                "the proposal scales the {kind} {name}, which does not exist"
+            ));
+        }
+
+        let mut namesakes = proposal
+            .iter()
+            .filter(|object| object["kind"] == kind && text(object, "/metadata/name") == name);
+        let namespace = self.namespace();
+        let is_misplaced = namesakes
+            .clone()
+            .all(|object| namespace_of(object, default) != namespace)
+            && namesakes.any(|object| text(object, "/metadata/namespace").is_empty());
+        is_misplaced.then(|| {
+            format!("the {kind} {name} of the proposal has no namespace; add -n {namespace}")
+        })
     }
 
     fn of_index(index: &Index<'_>, default: &str) -> Vec<Self> {
@@ -505,6 +544,29 @@ mod tests {
         assert_eq!(subject.hpa["spec"]["maxReplicas"], 7);
         let proposal = subject.proposal.as_ref().unwrap();
         assert_eq!(proposal.hpa["spec"]["maxReplicas"], 20);
+    }
+
+    #[test]
+    fn a_proposal_whose_workload_is_elsewhere_or_nowhere_has_an_obstacle() {
+        let in_shop = |mut object: Value| {
+            object["metadata"]["namespace"] = "shop".into();
+            object
+        };
+        let workload = json!({"kind": "Deployment", "metadata": {"name": "web"}, "spec": {"template": {"spec": {}}}});
+        let mut typo = in_shop(scaled(9));
+        typo["spec"]["scaleTargetRef"]["name"] = "wbe".into();
+
+        let obstacle = |proposal: &[Value], namespace| {
+            let today = [in_shop(scaled(9)), in_shop(workload.clone())];
+            Subject::proposed(&today, proposal, namespace)
+                .remove(0)
+                .obstacle
+                .unwrap_or_default()
+        };
+        let without_namespace = [in_shop(scaled(9)), workload.clone()];
+        assert_eq!(obstacle(&without_namespace, "shop"), "");
+        assert!(obstacle(&without_namespace, "default").ends_with("add -n shop"));
+        assert!(obstacle(&[typo], "shop").ends_with("wbe, which does not exist"));
     }
 
     #[test]

@@ -379,10 +379,11 @@ fn needs_own_nodes(spec: &Value) -> bool {
 fn is_guaranteed(spec: &PodSpec) -> bool {
     let mut containers = spec.containers.iter().chain(&spec.init_containers);
 
-    containers.all(|container| {
-        ["cpu", "memory"].into_iter().all(|resource| {
-            let limit = container.resources.limits.get(resource);
-            limit.is_some() && limit == container.resources.requests.get(resource)
+    !spec.containers.is_empty()
+        && containers.all(|container| {
+            ["cpu", "memory"].into_iter().all(|resource| {
+                let limit = container.resources.limits.get(resource);
+                limit.is_some() && limit == container.resources.requests.get(resource)
+            })
         })
-    })
 }

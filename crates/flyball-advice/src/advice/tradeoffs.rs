@@ -215,12 +215,14 @@ impl Case {
         });
 
         let mut least = f64::INFINITY;
-        all.into_iter().filter_map(move |(cost, other)| {
+        all.retain(|(cost, _)| {
             // Less than a twentieth makes no new trade-off.
-            (cost.missing_pods < least * 0.95).then(|| {
+            let is_better = cost.missing_pods < least * 0.95;
+            if is_better {
                 least = cost.missing_pods;
-                other
-            })
-        })
+            }
+            is_better
+        });
+        all.into_iter().map(|(_, other)| other)
     }
 }

@@ -41,7 +41,7 @@ impl JobLoad {
 
         match self {
             Self::Given(wait) | Self::Redrawn(wait) => {
-                trial.capacity = trial.capacity.with_wait(wait)
+                trial.capacity = trial.capacity.with_wait(wait);
             }
             Self::Guessed(guess) => guess.apply(&mut trial.world, trial.at),
             Self::GuessedAtEachTiming(guess) => {
@@ -92,7 +92,7 @@ pub(super) fn redrawn(given: &[Trial]) -> Vec<Trial> {
 pub(super) fn doubled(trial: &Trial) -> Trial {
     let mut world = trial.world.clone();
     change_queues(&mut world, trial.at, |queue| {
-        double_arrivals(queue, trial.world.end)
+        double_arrivals(queue, trial.world.end);
     });
     trial.with_world(world)
 }

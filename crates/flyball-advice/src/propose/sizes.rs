@@ -91,18 +91,18 @@ pub(crate) fn choose(case: &Case, settings: &Candidate, is_selected: bool) -> Ch
     let other_pods = SmallerSizes::new(case, plain, &best)
         .run(settings)
         .or_else(|| larger::propose(case, settings, &best.whole));
-    let proposals = [
-        Some(best),
-        other_pods,
-        memory::letting_idle_pods_go(case, plain),
-    ];
+    let proposals = other_pods
+        .into_iter()
+        .chain(memory::letting_idle_pods_go(case, plain));
 
     let cost = |choice: &Choice| case.cost(&choice.whole).total;
-    let cheapest = proposals
-        .into_iter()
-        .flatten()
-        .min_by(|one, other| cost(one).total_cmp(&cost(other)));
-    cheapest.unwrap_or_else(|| Choice::new(settings, settings.clone(), settings))
+    proposals.fold(best, |best, other| {
+        if cost(&other) < cost(&best) {
+            other
+        } else {
+            best
+        }
+    })
 }
 
 impl Case {

@@ -1,6 +1,7 @@
 //! What a rule judges, and how searches and reviews ask the table about it.
 
 use flyball_manifest::scaled_workload::ScaledWorkload;
+use flyball_manifest::scaled_workload::container::ContainerResources;
 
 use super::finding::{Check, Objection, fail_for};
 use super::{RULES, Rule};
@@ -122,6 +123,19 @@ impl<'c> Change<'c> {
     /// The workload with the manifests of the new candidate.
     pub(super) fn workload(self) -> &'c ScaledWorkload {
         self.case.workload_of(self.new)
+    }
+
+    /// What a container of the new candidate is today. One with a new name in the place of a lost one still runs the same program.
+    pub(super) fn todays_container(
+        self,
+        new: &ContainerResources,
+    ) -> Option<&'c ContainerResources> {
+        let mut places = self.new.containers.iter().zip(&self.today.containers);
+        let renamed = places
+            .find(|(own, old)| own.name == new.name && self.new.container(&old.name).is_none());
+        self.today
+            .container(&new.name)
+            .or_else(|| renamed.map(|(_, old)| old))
     }
 
     /// Fails if the new candidate has a `problem`. A user's change only fails if today's doesn't have it, too.

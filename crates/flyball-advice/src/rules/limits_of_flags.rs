@@ -50,7 +50,7 @@ pub(super) fn check_late_jobs(change: Change<'_>) -> Check {
 fn has_more_late_jobs_than_advice(change: Change<'_>) -> bool {
     let late = |candidate| late_percent(&change.case.compared_usage(candidate));
     late(change.new) > LATE_PERCENT_MAX
-        && late(change.new) > late(change.case.advised_candidate()) + SAME_LATE_PERCENT
+        && late(change.new) > late(&change.case.usual_choice().whole) + SAME_LATE_PERCENT
 }
 
 pub(super) fn check_cost(change: Change<'_>) -> Check {
@@ -70,12 +70,15 @@ pub(crate) fn is_excused_by_advice(change: Change<'_>) -> bool {
         return false;
     }
 
-    let advised = case.advised_candidate();
-    let more_overload = case.compared_usage(change.new).overload_seconds
-        - case.compared_usage(advised).overload_seconds;
-    extra_cost_percent(change, advised) <= allowed.cost_percent
-        && more_overload <= allowed.overload_seconds
-        && !has_more_late_jobs_than_advice(change)
+    // The settings are also advised without the sizes.
+    let choice = case.usual_choice();
+    let is_like = |advised| {
+        let more_overload = case.compared_usage(change.new).overload_seconds
+            - case.compared_usage(advised).overload_seconds;
+        extra_cost_percent(change, advised) <= allowed.cost_percent
+            && more_overload <= allowed.overload_seconds
+    };
+    (is_like(&choice.whole) || is_like(&choice.settings)) && !has_more_late_jobs_than_advice(change)
 }
 
 fn extra_cost_percent(change: Change<'_>, other: &Candidate) -> f64 {

@@ -122,8 +122,8 @@ pub(super) fn check_oom_kills(change: Change<'_>) -> Check {
     const SUBJECT: &str = "OOM kills";
     let case = change.case;
 
-    when::with_less_memory(change).try_for_each(|(new, _)| {
-        fail_if(case.was_oom_killed(&new.name), || {
+    when::with_less_memory(change).try_for_each(|(new, old)| {
+        fail_if(case.was_oom_killed(&old.name), || {
             format!(
                 "the container {} was OOM-killed, so its real peak is unknown",
                 new.name
@@ -191,24 +191,30 @@ pub(super) fn check_heap(change: Change<'_>) -> Check {
             }
             Err(why) => return Err(Finding::missing(why)),
         };
-        let todays_excess = case.workload.container(&new.name).and_then(|old| {
-            Some(
-                old.jvm.committed_heap(old.resources.memory_limit).ok()?
-                    - reserved_memory(&old.resources),
-            )
+        let old = change
+            .todays_container(new)
+            .and_then(|old| case.workload.container(&old.name));
+        let todays_heap = old.map_or(Ok(0.0), |old| {
+            old.jvm.committed_heap(old.resources.memory_limit)
         });
 
-        fail_if(
-            heap - reserved_memory(new) > todays_excess.unwrap_or(0.0).max(0.0),
-            || {
+        for room in [reserved_memory, memory_limit] {
+            let todays_excess = match (&todays_heap, old) {
+                (Ok(heap), Some(old)) => (heap - room(&old.resources)).max(0.0),
+                (Err(_), _) if !is_lowered && heap > room(new) => {
+                    return Err(Finding::beyond_input("today's flags of a JVM"));
+                }
+                _ => 0.0,
+            };
+            fail_if(heap - room(new) > todays_excess, || {
                 format!(
                     "the JVM of the container {} commits a heap of {}, but would only be sure of {}",
                     new.name,
                     memory_in_words(heap),
-                    memory_in_words(reserved_memory(new))
+                    memory_in_words(room(new))
                 )
-            },
-        )?;
+            })?;
+        }
         unread_config_map = unread_config_map.or_else(|| {
             jvm.missing_config_map
                 .as_ref()
@@ -221,6 +227,10 @@ pub(super) fn check_heap(change: Change<'_>) -> Check {
             "flags of a JVM in the ConfigMap {name}"
         )))
     })
+}
+
+fn memory_limit(container: &ContainerResources) -> f64 {
+    container.memory_limit.map_or(f64::INFINITY, float)
 }
 
 /// The bytes that a node keeps for a container.
@@ -270,7 +280,7 @@ pub(super) fn check_usage(change: Change<'_>) -> Check {
     let record = named_if_absent(&change.case.record.memory, "the usage of memory")?;
 
     when::with_less_memory(change).try_for_each(|(new, old)| {
-        let name = &new.name;
+        let name = &old.name;
         let peak = record.peaks.get(name).ok_or_else(|| Finding::missing(format!("the record has no memory usage of the container {name}")))?;
         let used = memory_in_words(*peak);
 
@@ -299,6 +309,9 @@ pub(super) fn check_busier_pods(change: Change<'_>) -> Check {
         format!("a pod gets {percent:.0}% more load than in the record")
     })?;
     let record = named_if_absent(&change.case.record.memory, "the memory of busier pods")?;
+    if let Input::Unread(why) = &change.case.record.oom_killed {
+        return Err(Finding::unreadable(why));
+    }
 
     let main = change.new.main();
     let room = match main.memory_limit {
@@ -327,9 +340,7 @@ pub(super) fn check_busier_pods(change: Change<'_>) -> Check {
 pub(super) fn check_limit_of_fewer_pods(change: Change<'_>) -> Check {
     let record = required(&change.case.record.memory, NO_RECORD)?;
     let main = change.new.main();
-    let needed = record
-        .peak_with(change.more_load(), record.lowest())
-        .max(float(main.memory_request));
+    let needed = record.peak_with(change.more_load(), record.lowest());
 
     fail_if(
         main.memory_limit.is_some_and(|limit| needed > float(limit)),

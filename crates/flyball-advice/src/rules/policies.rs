@@ -1,4 +1,4 @@
-//! Whether the LimitRanges and the quotas of a namespace admit the pods of a change.
+//! Whether the API server, the LimitRanges and the quotas of a namespace admit the pods of a change.
 
 use flyball_api::pod::limit_range::{BrokenConstraint, broken_constraints};
 use flyball_api::pod::quota::QuotaRoom;
@@ -6,12 +6,31 @@ use flyball_manifest::scaled_workload::Input;
 use flyball_sim::number::count;
 
 use super::change::{Change, Origin};
-use super::finding::{Check, fail_for, fail_if, named_if_absent};
+use super::finding::{Check, Finding, fail_for, fail_if, named_if_absent};
 use super::when;
 use crate::candidate::Candidate;
 use crate::case::Case;
 
 const QUOTAS: &str = "ResourceQuotas";
+
+/// An API server refuses such a workload.
+pub(super) fn check_own_limits(change: Change<'_>) -> Check {
+    change.new.containers.iter().try_for_each(|container| {
+        let amounts = [
+            ("CPU", container.cpu_request, container.cpu_limit),
+            ("memory", container.memory_request, container.memory_limit),
+        ];
+        let above = amounts
+            .into_iter()
+            .find(|(_, request, limit)| limit.is_some_and(|limit| *request > limit));
+        fail_for(above.map(|(resource, ..)| {
+            format!(
+                "the {resource} request of the container {} would be above its limit",
+                container.name
+            )
+        }))
+    })
+}
 
 pub(super) fn check_limit_ranges(change: Change<'_>) -> Check {
     named_if_absent(&change.workload().limit_ranges, "LimitRanges")?;
@@ -82,7 +101,13 @@ pub(super) fn check_quota(change: Change<'_>) -> Check {
             format!("{quota} allows only {allowed} pods, which is too few for a maximum of {maximum}")
         }
     }))?;
-    named_if_absent(&change.workload().quotas, QUOTAS).map(drop)
+    named_if_absent(&change.workload().quotas, QUOTAS)?;
+    let unjudged = room_for(case, change.new).and_then(|room| room.unjudged().first().cloned());
+    unjudged.map_or(Ok(()), |name| {
+        Err(Finding::beyond_input(format!(
+            "the scope or the amount of the ResourceQuota {name}"
+        )))
+    })
 }
 
 fn room_for(case: &Case, candidate: &Candidate) -> Option<QuotaRoom> {

@@ -63,7 +63,11 @@ pub(super) fn check_deadline(change: Change<'_>) -> Check {
 
     let start = *named_if_absent(&case.record.start, SUBJECT)?;
     let late_with = |candidate: &Candidate, milli| {
-        late_start(start, deadline(case.workload_of(candidate)), milli)
+        // Today's start has been seen to pass, even if its time includes waits that no probe counts.
+        let own = deadline(case.workload_of(candidate));
+        let is_as_today = start.seconds_with(milli) <= start.seconds
+            && own.latest >= deadline(&case.workload).latest;
+        late_start(start, own, milli).filter(|_| !is_as_today)
     };
 
     change.fail_if_caused(|candidate| {
@@ -82,7 +86,6 @@ fn late_start(start: StartRecord, deadline: KillingProbe, milli: i64) -> Option<
     let seconds = start.seconds_with(milli);
     let is_slower = seconds > start.seconds;
 
-    // A start that gets no slower has been seen to pass.
     let allowed = if is_slower {
         deadline.earliest
     } else {

@@ -67,6 +67,7 @@ const DECIDING: &[Row] = &[
 
     ("lowest-minimum", |it| { many_pods(it); it.set_pods(3, 20); }, |it| minimum(it, 2)),
     ("pod-template", |it| it.app()["image"] = "omitted".into(), less_memory),
+    ("unknown-pods", scaled_on_native_sidecar, lower_memory_limit),
     ("vertical-autoscaler", |it| it.add("VerticalPodAutoscaler", &json!({"targetRef": {"kind": "Deployment", "name": "web"}})), less_memory),
     ("set-by-others", |it| it.add_pod(|pod| pod["spec"]["nodeName"] = "fargate-ip-10-0-0-1".into()), less_memory),
     ("set-by-others", |it| it.add_pod(|pod| pod["metadata"]["annotations"] = json!({"autopilot.gke.io/warden-version": "1"})), less_memory),
@@ -108,6 +109,7 @@ const DECIDING: &[Row] = &[
     ("start", slow_start, less_cpu),
     ("start", |it| { it.set_start(45.0, 0.0); it.workload["spec"]["progressDeadlineSeconds"] = 50.into(); }, less_cpu),
     ("warm-up", |it| it.set_start(10.0, 0.6), less_cpu),
+    ("request-above-limit", |it| it.app()["resources"]["limits"]["cpu"] = "1500m".into(), |it| advised(it, |case| case.unchanged.resized(|main| main.cpu_request = 2000))),
     ("limit-range", |it| it.add("LimitRange", &json!({"limits": [{"type": "Container", "min": {"cpu": "1"}}]})), less_cpu),
     ("limit-range", |it| {
         it.add_sidecar(&json!({"requests": {"cpu": "10m", "memory": "1Gi"}, "limits": {"memory": "5Gi"}}));
@@ -132,7 +134,7 @@ const DECIDING: &[Row] = &[
         it.add_sidecar(&json!({"requests": {"cpu": "10m"}, "limits": {"memory": "100Mi"}}));
         edit_memory(it, |record| record.peaks.extend([("proxy".to_owned(), 80.0 * MIB)]));
     }, half_the_pods),
-    ("memory-limit", |it| { it.add_memory_target(80, 1950); it.app()["resources"]["limits"]["memory"] = "3Gi".into(); }, more_memory),
+    ("memory-limit", |it| { it.add_memory_target(80, 1950); edit_memory(it, |record| record.hourly_peaks[3] = 1950.0 * MIB); }, more_memory),
     ("memory-target", |it| it.add_memory_target(38, 500), less_memory),
     ("twice-the-load", |it| it.load["cpu"] = burst("300m", "1450m"), less_cpu),
     ("idle-usage", |it| { it.set_target(20); it.load["cpu"] = wave("345m", "350m"); }, less_cpu),
@@ -149,6 +151,7 @@ const DECIDING: &[Row] = &[
 const STOPPED_BY_MISSING_INPUT: &[Row] = &[
     ("saving", |it| { wasteful(it); it.set_throttled(); }, higher_target),
     ("pod-template", |it| it.app()["image"] = "omitted".into(), less_cpu),
+    ("unknown-pods", scaled_on_native_sidecar, lower_memory_limit),
     ("vertical-autoscaler", |it| it.add_unread("verticalpodautoscalers.autoscaling.k8s.io"), less_memory),
     ("set-by-others", |it| it.add_unread("pods"), less_memory),
     ("short-record", |it| it.load["cpu"] = "300m".into(), less_cpu),
@@ -165,6 +168,7 @@ const STOPPED_BY_MISSING_INPUT: &[Row] = &[
     ("quota shared-quota", |it| it.add_unread("resourcequotas"), less_cpu),
     ("uneven-load earlier-peak", |it| it.record.spread = failed(), less_cpu),
     ("memory-per-pod", |it| { many_pods(it); it.record.memory = failed(); }, half_the_pods),
+    ("memory-per-pod", |it| { many_pods(it); it.record.oom_killed = failed(); }, half_the_pods),
     ("memory-limit", |it| { it.add_memory_target(80, 1950); it.record.memory = Input::Absent; }, more_memory),
     ("memory-target", |it| { it.add_memory_target(80, 500); it.record.memory = Input::Absent; }, less_cpu),
 ];
@@ -175,6 +179,7 @@ const NAMED_AS_NOT_CHECKED: &[Row] = &[
     ("vertical-autoscaler set-by-others limit-range quota shared-quota", |it| it.source = ObjectSource::Files, less_cpu),
     ("drain", |it| { many_pods(it); it.source = ObjectSource::Files; }, half_the_pods),
     ("missing-peak", |it| it.record.gaps = vec![RecordGap { start: 0, seconds: 3600, is_busiest: false }], less_cpu),
+    ("quota", |it| it.add("ResourceQuota", &json!({"hard": {"requests.memory": "4GB"}})), less_cpu),
     ("oom-kill", |it| it.record.oom_killed = Input::Absent, less_memory),
     ("heap", |it| it.app()["envFrom"] = json!([{"configMapRef": {"name": "settings"}}]), less_memory),
     ("memory-usage", |it| it.record.memory = Input::Absent, less_memory),
@@ -187,7 +192,7 @@ const NAMED_AS_NOT_CHECKED: &[Row] = &[
 const WITHOUT_OPTIONAL_INPUT: &str = "kept at-maximum slower-scale-up other-minimum more-missing-pods no-gain small-gain flaps other-load \
     unknown-capacity fields peak one-pod short-load one-core other-metrics guess lowest-minimum guaranteed read-by-program stateful-set metric \
     more-pods smallest-request recent-change availability jvm above-request untried-pods twice-the-load idle-usage request-alone late-jobs \
-    overload cost";
+    overload cost request-above-limit";
 
 fn busy(service: &mut Service) {
     service.set_pods(3, 60);
@@ -213,6 +218,20 @@ fn many_pods(service: &mut Service) {
 fn slow_start(service: &mut Service) {
     service.set_start(45.0, 0.0);
     service.app()["livenessProbe"] = json!({"tcpSocket": {"port": 80}, "initialDelaySeconds": 30});
+}
+
+fn scaled_on_native_sidecar(service: &mut Service) {
+    let proxy = json!({"name": "proxy", "image": "proxy", "restartPolicy": "Always", "resources": {"requests": {"cpu": "1"}}});
+    let metric = json!({"name": "cpu", "container": "proxy", "target": {"type": "Utilization", "averageUtilization": 70}});
+    service.workload["spec"]["template"]["spec"]["initContainers"] = json!([proxy]);
+    service.hpa["spec"]["metrics"] =
+        json!([{"type": "ContainerResource", "containerResource": metric}]);
+}
+
+fn lower_memory_limit(service: &Service) -> Vec<Objection> {
+    proposal(service, |new| {
+        new.app()["resources"]["limits"]["memory"] = "3Gi".into();
+    })
 }
 
 /// Jobs that keep ten workers busy.
@@ -384,7 +403,7 @@ fn each_rule_has_its_rows() {
     assert_eq!(
         Vec::from_iter(all.symmetric_difference(&missing)),
         [&""; 0],
-        "these rules need a row in which their input is missing"
+        "these rules need a row in which their input is missing, or belong in WITHOUT_OPTIONAL_INPUT"
     );
 }
 
@@ -402,7 +421,7 @@ fn a_proposal_only_fails_for_the_harm_that_it_causes() {
     }
     let smaller = |it: &Service| {
         proposal(it, |new| {
-            new.app()["resources"]["requests"]["cpu"] = "700m".into()
+            new.app()["resources"]["requests"]["cpu"] = "700m".into();
         })
     };
 
@@ -427,10 +446,45 @@ fn a_proposal_only_fails_for_the_harm_that_it_causes() {
                 |_| {},
                 |it| {
                     proposal(it, |new| {
-                        new.app()["resources"]["requests"]["memory"] = "400Mi".into()
+                        new.app()["resources"]["requests"]["memory"] = "400Mi".into();
                     })
                 },
             ),
+        ],
+        Objection::is_known_harm,
+    );
+}
+
+#[test]
+#[rustfmt::skip]
+fn harm_is_found_in_any_part_of_a_proposal() {
+    fn add_init_container(service: &mut Service, resources: &Value) {
+        service.workload["spec"]["template"]["spec"]["initContainers"] = json!([{"name": "setup", "image": "web", "resources": resources}]);
+    }
+    fn limit_memory(service: &mut Service, field: &str, amount: &str) {
+        service.add("LimitRange", &json!({"limits": [{"type": "Container", field: {"memory": amount}}]}));
+    }
+    fn with_full_quota(service: &mut Service) {
+        service.add_pod(|_| {});
+        service.add("ResourceQuota", &json!({"hard": {"requests.memory": "26Gi"}}));
+    }
+
+    assert_rows(
+        &[
+            ("quota", with_full_quota, |it| proposal(it, |new| new.add_sidecar(&json!({"requests": {"cpu": "1m", "memory": "700Mi"}})))),
+            ("quota", with_full_quota, |it| proposal(it, |new| add_init_container(new, &json!({"requests": {"memory": "3Gi"}})))),
+            ("", with_full_quota, |it| proposal(it, |new| new.set_target(75))),
+            ("limit-range", |_| {}, |it| proposal(it, |new| limit_memory(new, "max", "3Gi"))),
+            ("limit-range", |it| limit_memory(it, "max", "4Gi"), |it| proposal(it, |new| add_init_container(new, &json!({"limits": {"memory": "5Gi"}})))),
+            ("request-above-limit limit-range", |it| { it.app()["resources"]["limits"] = json!({}); limit_memory(it, "default", "2Gi"); },
+                |it| proposal(it, |new| new.app()["resources"]["requests"]["memory"] = "2100Mi".into())),
+            ("heap", |it| it.app()["command"] = json!(["java", "-Xms3500m"]), lower_memory_limit),
+            ("memory-usage", |_| {}, |it| proposal(it, |new| {
+                new.app()["name"] = "web".into();
+                new.app()["resources"]["requests"]["memory"] = "400Mi".into();
+            })),
+            ("start", |it| { it.set_start(10.0, 0.0); it.app()["livenessProbe"] = json!({"tcpSocket": {"port": 80}, "periodSeconds": 5}); },
+                |it| proposal(it, |new| new.app()["resources"]["requests"]["cpu"] = "300m".into())),
         ],
         Objection::is_known_harm,
     );

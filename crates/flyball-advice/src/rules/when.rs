@@ -1,4 +1,4 @@
-//! The kinds of change to which a rule can apply.
+//! The kinds of change to which a rule can apply. Those whose names begin with `advises` leave out the changes of a user.
 
 use flyball_manifest::scaled_workload::container::ContainerResources;
 use flyball_sim::number::float;
@@ -42,6 +42,17 @@ pub(super) fn is_saving_step(change: Change<'_>) -> bool {
 
 pub(super) fn changes_resources(change: Change<'_>) -> bool {
     change.new.containers != change.today.containers
+}
+
+/// A proposal can also have new init containers or a new LimitRange.
+pub(super) fn may_break_limit_range(change: Change<'_>) -> bool {
+    changes_resources(change)
+        || proposes_other_pods(change)
+        || is_proposal(change) && change.workload().limit_ranges.read().is_some()
+}
+
+pub(super) fn proposes_other_pods(change: Change<'_>) -> bool {
+    change.workload().pod != change.case.workload.pod
 }
 
 pub(super) fn advises_resources(change: Change<'_>) -> bool {
@@ -100,7 +111,7 @@ pub(super) fn with_less_memory(
         .new
         .containers
         .iter()
-        .filter_map(|new| Some((new, change.today.container(&new.name)?)));
+        .filter_map(move |new| Some((new, change.todays_container(new)?)));
     pairs.filter(|(new, old)| {
         new.memory_request < old.memory_request
             || is_lower_limit(new.memory_limit, old.memory_limit)

@@ -65,6 +65,16 @@ pub(super) fn check_template(change: Change<'_>) -> Check {
     Ok(())
 }
 
+/// The rules for memory and for starts compare each container with today's.
+pub(super) fn check_known_containers(change: Change<'_>) -> Check {
+    if change.today.containers.is_empty() {
+        return Err(Finding::missing(
+            "today's manifests don't have the container that serves the load",
+        ));
+    }
+    Ok(())
+}
+
 pub(super) fn check_vertical(change: Change<'_>) -> Check {
     let vertical = named_if_absent(
         &change.workload().vertical_autoscaler,

@@ -1,6 +1,8 @@
 //! What holds for the advice of any service.
+#![expect(clippy::unwrap_used, reason = "a test that can't continue fails")]
 
 use flyball_advice::advice::Advice;
+use flyball_advice::advice::sizes::Sizes;
 use flyball_advice::case::record::RecordGap;
 use flyball_advice::case::record::memory::RECORD_HOURS;
 use flyball_manifest::change::patched;
@@ -9,9 +11,11 @@ use serde_json::json;
 
 use crate::service::{Service, burst, memory, noisy, wave};
 
+type Edit = fn(&mut Service);
+
 /// Ways in which a service can differ from an idle one. Most of them let a rule hold a saving back.
 #[rustfmt::skip]
-const TRAITS: [fn(&mut Service); 18] = [
+const TRAITS: [Edit; 18] = [
     |it| it.set_target(30),
     |it| it.set_pods(3, 4),
     |it| it.load["cpu"] = wave("1", "5"),
@@ -37,7 +41,7 @@ const TRAITS: [fn(&mut Service); 18] = [
 
 /// Each way to lose an input, with a word that the answer then has for it.
 #[rustfmt::skip]
-const LOSSES: [(&str, fn(&mut Service)); 10] = [
+const LOSSES: [(&str, Edit); 10] = [
     ("memory", |it| it.record.memory = Input::Absent),
     ("OOM kills", |it| it.record.oom_killed = Input::Absent),
     ("start", |it| it.record.start = Input::Absent),
@@ -82,7 +86,7 @@ fn assert_advice_is_accepted(count: usize) {
     for (traits, service) in services(count) {
         let advice = service.advice();
         let mut fields = advice.set.clone();
-        fields.extend(advice.new_sizes().map_or_default(|sizes| sizes.fields()));
+        fields.extend(advice.new_sizes().map_or_default(Sizes::fields));
 
         let mut applied = service.clone();
         applied.hpa = patched(&service.hpa, &fields).unwrap();
@@ -92,8 +96,15 @@ fn assert_advice_is_accepted(count: usize) {
             .unwrap_or(applied.workload);
         changed += usize::from(applied.hpa != service.hpa || applied.workload != service.workload);
 
-        let review = service.review(&applied);
-        assert_eq!(review.decisive_rule(), None, "traits {traits:?}: {advice}");
+        let settings_alone =
+            service.changed(|it| it.hpa = patched(&service.hpa, &advice.set).unwrap());
+        for proposal in [applied, settings_alone] {
+            assert_eq!(
+                service.review(&proposal).decisive_rule(),
+                None,
+                "traits {traits:?}: {advice}"
+            );
+        }
     }
     assert!(2 * changed > count, "only {changed} services got advice");
 }

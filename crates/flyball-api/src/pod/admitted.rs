@@ -230,6 +230,22 @@ impl AdmittedPod {
             list.retain(|it| old.named(&it.name).is_none() || new.named(&it.name).is_some());
         }
 
+        // An init container that ends has no record, so the template says all about it.
+        let ends = |container: &&PodContainer| !is_sidecar(container);
+        let was_own = |name: &str| {
+            old.0
+                .init_containers
+                .iter()
+                .filter(ends)
+                .any(|own| own.name == name)
+        };
+        pod.0
+            .init_containers
+            .retain(|container| !was_own(&container.name));
+        pod.0
+            .init_containers
+            .extend(new.0.init_containers.iter().filter(ends).cloned());
+
         for container in new.containers() {
             for (bound, resource) in old.differences(container) {
                 pod.set(

@@ -18,7 +18,7 @@ pub struct BrokenConstraint {
     pub container: Option<String>,
     /// `cpu` or `memory`.
     pub resource: &'static str,
-    /// `min`, `max` or `maxLimitRequestRatio`.
+    /// `min`, `max`, `maxLimitRequestRatio`, or `default` if that limit is below the request.
     pub field: &'static str,
     /// The value of that field.
     pub allowed: String,
@@ -33,7 +33,7 @@ pub fn broken_constraints(range: &Value, pod: &AdmittedPod) -> Vec<BrokenConstra
     for entry in items(&range["spec"]["limits"]) {
         for resource in ["cpu", "memory"] {
             let mut check = |container: Option<&str>, request, limit| {
-                for field in ["min", "max", "maxLimitRequestRatio"] {
+                for field in ["min", "max", "maxLimitRequestRatio", "default"] {
                     let Ok(Some(allowed)) =
                         Option::<Quantity>::deserialize(&entry[field][resource])
                     else {
@@ -87,6 +87,7 @@ fn keeps_constraint(
     Some(match field {
         "min" => request? >= allowed && limit.is_none_or(|limit| limit >= allowed),
         "max" => limit? <= allowed && request.is_none_or(|request| request <= allowed),
+        "default" => limit != Some(allowed) || request <= limit,
         _ => {
             let request = request.filter(|request| *request > 0)?;
             1000 * i128::from(limit?) <= i128::from(allowed) * i128::from(request)

@@ -1,5 +1,6 @@
 //! Asks for the advice for a replayed autoscaler, and gives it the form of a row.
 
+use flyball_advice::advice::sizes::Sizes;
 use flyball_advice::advice::{Advice, Request, Tradeoffs, advise};
 use flyball_advice::case::Case;
 use flyball_advice::case::goal::Goal;
@@ -47,7 +48,7 @@ impl Judge<'_> {
         );
         let sizes = advice.new_sizes();
         let mut fields = advice.set.clone();
-        fields.extend(sizes.map_or_default(|sizes| sizes.fields()));
+        fields.extend(sizes.map_or_default(Sizes::fields));
 
         let changed = match sizes {
             Some(sizes) => Some((&sizes.usage, sizes.pod)),
@@ -120,7 +121,7 @@ impl Judge<'_> {
         let of_settings = (!advice.set.is_empty()).then(|| advice.brief());
         let changes: Vec<_> = of_settings
             .into_iter()
-            .chain(advice.new_sizes().map(|sizes| sizes.brief()))
+            .chain(advice.new_sizes().map(Sizes::brief))
             .collect();
         if !changes.is_empty() {
             return (Outcome::Change, changes.join(", "));

@@ -3,6 +3,7 @@
 use flyball_advice::case::backlog::assumed_kind;
 use flyball_advice::review::{RuleResult, review};
 use flyball_advice::text::not_checked_sentence;
+use flyball_manifest::scaled_workload::ScaledWorkload;
 use flyball_scenario::output::text::compare_requested;
 use flyball_sim::figures::cost::PodSize;
 use flyball_sim::queue::assumed_count;
@@ -22,9 +23,9 @@ impl Judge<'_> {
         &self,
         replayed: &Replayed<'_>,
         proposal: &Subject,
+        workload: &ScaledWorkload,
     ) -> Result<Judgement, String> {
         let today = &replayed.model;
-        let workload = self.proposed_workload.unwrap_or(self.workload);
         let proposed = Model {
             load_factor: today.load_factor,
             ..self.model(proposal, workload.pod.clone())?
@@ -52,11 +53,9 @@ impl Judge<'_> {
             start_at_target(&mut world, 0);
         }
 
-        // An unchanged autoscaler leaves the same backlog.
         let old_size = PodSize::of(&today.pod);
         let new_size = PodSize::of(&proposed.pod);
-        let backlog = Backlog::of(proposal, &world, self.options)
-            .filter(|_| proposal.hpa != self.subject.hpa || new_size != old_size);
+        let backlog = Backlog::of(proposal, &world, self.options);
         let assumptions: Vec<_> = assumed_kind(&world, 0)
             .into_iter()
             .chain(assumed_count(&world, 0))
@@ -68,6 +67,7 @@ impl Judge<'_> {
             self.goal(&today.metrics),
         )?;
         let review = review(&case, world, workload.clone()).map_err(|why| why.to_string())?;
+        let backlog = backlog.filter(|_| review.changes_backlog);
         let (outcome, summary) = match (review.decisive_rule(), &backlog) {
             (Some(rule), _) if rule.result == RuleResult::Harm => {
                 (Outcome::Worse, format!("worse: {}", rule.brief))

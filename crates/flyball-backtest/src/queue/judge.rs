@@ -109,7 +109,7 @@ impl Backlog {
             options
                 .source_flags
                 .iter()
-                .fold(command, |command, flag| command.arg(flag))
+                .fold(command, CommandLine::arg)
                 .to_string()
         });
 

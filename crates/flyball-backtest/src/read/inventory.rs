@@ -2,11 +2,11 @@
 
 use std::ops::Range;
 
-use flyball_client::prometheus::Prometheus;
+use flyball_client::prometheus::{Prometheus, QueryError};
 
 use super::clusters;
 use super::place::Place;
-use super::probe::Probe;
+use super::probe::{AbsentSeries, Probe};
 use super::query::{
     CPU, CREATED, DESIRED, LAST_TERMINATED, LIMITS, MAX, MEMORY, MIN, POD_READY, PODS, READY,
     READY_TIME, REQUESTS, SET_CREATED, STATUS, TARGET, UPDATED,
@@ -41,7 +41,7 @@ pub(crate) struct Inventory {
     pub replicas: Replicas,
     /// The seconds between two samples of the load.
     pub step: i64,
-    absent: Vec<&'static str>,
+    absent: AbsentSeries,
 }
 
 impl Inventory {
@@ -74,6 +74,15 @@ impl Inventory {
     )]
     pub(crate) fn has(&self, series: &str) -> bool {
         debug_assert!(ASKED.contains(&series), "{series} was not asked for");
-        !self.absent.contains(&series)
+        !self.absent.all.contains(&series)
+    }
+
+    /// Fails if the store has refused to say whether it has this series.
+    pub(crate) fn check_not_refused(&self, series: &str) -> Result<(), QueryError> {
+        if self.absent.refused.contains(&series) {
+            Err(QueryError::Invalid(series.to_owned()))
+        } else {
+            Ok(())
+        }
     }
 }

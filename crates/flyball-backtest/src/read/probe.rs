@@ -32,6 +32,14 @@ pub(super) struct Probe<'p> {
     at: i64,
 }
 
+/// The series that a store has not returned.
+#[derive(Clone, Debug)]
+pub(super) struct AbsentSeries {
+    pub all: Vec<&'static str>,
+    /// Those for which it has refused the query, so that they may exist.
+    pub refused: Vec<&'static str>,
+}
+
 impl<'p> Probe<'p> {
     /// Returns a probe for the last time with a record, or for the end of `time` if there is none.
     pub(super) async fn at_last_sample(
@@ -63,13 +71,14 @@ impl<'p> Probe<'p> {
     pub(super) async fn absent(
         &self,
         asked: &[&'static str],
-    ) -> Result<Vec<&'static str>, BacktestError> {
+    ) -> Result<AbsentSeries, BacktestError> {
         let mut absent = asked.to_vec();
+        let mut refused = Vec::new();
 
         for place in &self.places {
             let found = match unless_refused(self.counts(&absent, place).await)? {
                 Some(found) => found,
-                None => self.counts_one_by_one(&absent, place).await?,
+                None => self.counts_one_by_one(&absent, place, &mut refused).await?,
             };
 
             absent.retain(|series| {
@@ -81,7 +90,11 @@ impl<'p> Probe<'p> {
                 break;
             }
         }
-        Ok(absent)
+        refused.retain(|series| absent.contains(series));
+        Ok(AbsentSeries {
+            all: absent,
+            refused,
+        })
     }
 
     /// Returns a result for each of these series that the place has, with its name in the label `series`.
@@ -95,15 +108,19 @@ impl<'p> Probe<'p> {
         Ok(self.replicas.ask(send, |it| !it.is_empty()).await?.concat())
     }
 
-    /// The same without the series that the store refuses.
+    /// Asks for each series by itself, and adds those that the store refuses to `refused`.
     async fn counts_one_by_one(
         &self,
-        names: &[&str],
+        names: &[&'static str],
         place: &str,
+        refused: &mut Vec<&'static str>,
     ) -> Result<Vec<Series>, BacktestError> {
         let mut found = Vec::new();
         for name in names.chunks(1) {
-            found.extend(unless_refused(self.counts(name, place).await)?.unwrap_or_default());
+            match unless_refused(self.counts(name, place).await)? {
+                Some(counts) => found.extend(counts),
+                None => refused.extend(name),
+            }
         }
         Ok(found)
     }

@@ -117,6 +117,7 @@ impl Reader<'_> {
     }
 
     async fn memory(&self, container: &str) -> Result<Option<MemorySeries>, QueryError> {
+        self.inventory.check_not_refused(MEMORY)?;
         if !self.inventory.has(MEMORY) {
             return Ok(None);
         }
@@ -178,6 +179,7 @@ impl Reader<'_> {
 
     /// kube-state-metrics only has this series for containers that have ended. If no pod of the cluster has it, it may have been dropped.
     async fn oom_killed(&self) -> Result<Option<Vec<String>>, QueryError> {
+        self.inventory.check_not_refused(LAST_TERMINATED)?;
         let kills = self
             .hours()
             .columns(&self.queries.hourly_oom_kills(), HOUR)

@@ -63,7 +63,7 @@ impl Jvm {
                 let reference = &variable["valueFrom"]["configMapKeyRef"];
                 let referred =
                     data_of(reference).and_then(|data| data.get(text(&reference["key"])));
-                variables.push((name, text(referred.unwrap_or(&variable["value"]))));
+                variables.push((name, text(referred.unwrap_or_else(|| &variable["value"]))));
                 has_secret_variables |=
                     is_jvm_variable(name) && variable["valueFrom"]["secretKeyRef"].is_object();
             }

@@ -1,5 +1,6 @@
 //! The room that the ResourceQuotas of a namespace leave for one workload, with today's requests or with others.
 
+use flyball_api::json::items;
 use flyball_api::pod::admitted::ResourceBound;
 use flyball_api::pod::quota::{QuotaRoom, Quotas};
 use serde_json::{Value, json};
@@ -10,6 +11,8 @@ use crate::resolve::Resolved;
 
 /// The maximum of a ScaledObject that names none.
 const KEDA_MAXIMUM: i32 = 100;
+
+const CONTAINER_LISTS: [&str; 2] = ["containers", "initContainers"];
 
 /// The quotas of a namespace, and what they count.
 #[derive(Clone, Debug)]
@@ -83,9 +86,23 @@ impl NamespaceQuotas {
         })
     }
 
-    /// Takes over what the present pods show, for the quotas of a proposal.
+    /// Takes over what the present pods show, for the quotas of a proposal. Its pods have its own containers, and the injected ones.
     pub(super) fn continue_from(&mut self, present: &Self) {
-        self.running_pod.clone_from(&present.running_pod);
+        self.running_pod = present.running_pod.clone().map(|mut pod| {
+            for list in CONTAINER_LISTS {
+                let of_template = |workload: &Value| {
+                    Vec::from_iter(items(&workload["spec"]["template"]["spec"][list]).cloned())
+                };
+                let old = of_template(&present.workload);
+                let injected = items(&pod["spec"][list])
+                    .filter(|container| old.iter().all(|own| own["name"] != container["name"]));
+                pod["spec"][list] = of_template(&self.workload)
+                    .into_iter()
+                    .chain(injected.cloned())
+                    .collect();
+            }
+            pod
+        });
         self.today.clone_from(&present.today);
     }
 
@@ -121,11 +138,14 @@ impl NamespaceQuotas {
 }
 
 fn set_resources(pod: &mut Value, containers: &[ContainerResources]) {
-    let manifests = pod
-        .pointer_mut("/spec/containers")
-        .and_then(Value::as_array_mut);
+    let fields = pod
+        .get_mut("spec")
+        .and_then(Value::as_object_mut)
+        .into_iter()
+        .flatten();
+    let lists = fields.filter(|(field, _)| CONTAINER_LISTS.contains(&field.as_str()));
 
-    for manifest in manifests.into_iter().flatten() {
+    for manifest in lists.filter_map(|(_, list)| list.as_array_mut()).flatten() {
         let Some(container) = containers
             .iter()
             .find(|container| manifest["name"] == *container.name)

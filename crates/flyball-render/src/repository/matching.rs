@@ -31,6 +31,23 @@ use crate::values::Values;
 /// **Bound:** the owners of a live object that are followed. They can form a loop.
 const CLAIMS_MAX: usize = 8;
 const CONTAINERS: &str = "/spec/template/spec/containers";
+/// The fields of a container that a rule for proposals reads.
+const CONTAINER_FIELDS: [&str; 7] = [
+    "resources",
+    "startupProbe",
+    "livenessProbe",
+    "command",
+    "args",
+    "env",
+    "envFrom",
+];
+/// The kinds besides the workload that such a rule reads.
+pub const POLICIES: [&str; 4] = [
+    "PodDisruptionBudget",
+    "LimitRange",
+    "ResourceQuota",
+    "ConfigMap",
+];
 const SETTINGS: [&str; 3] = ["minReplicas", "maxReplicas", "metrics"];
 
 /// The advice for a service of a cluster.
@@ -158,12 +175,13 @@ impl Repository {
         Ok(())
     }
 
-    /// The autoscaler and the workload that the repository has for a live service, if they have other settings than the live ones.
-    /// `None` if it does not have that service.
+    /// The autoscaler, the workload and the policies that the repository has for a live service, if they have other settings than the
+    /// live ones. `None` if it does not have that service. `live_objects` have the policies of the cluster.
     pub fn proposal_for(
         &self,
         autoscaler: &Value,
         workload: &Value,
+        live_objects: &[&Value],
     ) -> Result<Option<Vec<Value>>, String> {
         let rendered = |releases: &[Arc<Release>], live: &Value| {
             let release = &releases[0];
@@ -187,7 +205,15 @@ impl Repository {
             || options(&proposal[0]) != options(autoscaler);
         if let Ok(releases) = self.releases_of_workload(releases, workload) {
             proposal.push(rendered(&releases, workload)?);
-            differs |= !is_equal(&resources(&proposal[1]), &resources(workload));
+            differs |= !is_equal(&resources(&proposal[1]), &resources(workload))
+                || has_other_pods(&proposal[1], workload);
+
+            let objects = self.objects(&releases[0]).unwrap_or_default();
+            let policies = policies_for(workload, &objects);
+            differs |= policies
+                .iter()
+                .any(|policy| is_new_policy(policy, live_objects));
+            proposal.extend(policies);
         }
         Ok(Some(if differs { proposal } else { Vec::new() }))
     }
@@ -652,6 +678,66 @@ fn resources(workload: &Value) -> Value {
         (text(&container["name"]), own)
     });
     amounts.collect()
+}
+
+/// Whether a rendered workload starts, rolls out or runs its programs in another way than the live one, which also has defaults.
+fn has_other_pods(rendered: &Value, live: &Value) -> bool {
+    let of_containers = ["containers", "initContainers"].into_iter().any(|list| {
+        let [rendered, live] =
+            [rendered, live].map(|workload| &workload["spec"]["template"]["spec"][list]);
+
+        items(rendered).count() != items(live).count()
+            || items(rendered).zip(items(live)).any(|(rendered, live)| {
+                CONTAINER_FIELDS
+                    .iter()
+                    .any(|field| !is_part_of(&rendered[field], &live[field]))
+                    || rendered["startupProbe"].is_null() != live["startupProbe"].is_null()
+            })
+    });
+    of_containers
+        || ["strategy", "progressDeadlineSeconds"]
+            .iter()
+            .any(|field| !is_part_of(&rendered["spec"][field], &live["spec"][field]))
+}
+
+/// The policies and ConfigMaps of a release that are in the namespace of a live workload.
+fn policies_for(workload: &Value, release: &[Object]) -> Vec<Value> {
+    let namespace = &workload["metadata"]["namespace"];
+    let policies = release
+        .iter()
+        .filter(|object| POLICIES.contains(&text(&object.value["kind"])))
+        .map(Object::whole);
+
+    let own = policies.filter(|policy| {
+        text(&policy["metadata"]["namespace"]).is_empty()
+            || policy["metadata"]["namespace"] == *namespace
+    });
+    own.map(|mut policy| {
+        policy["metadata"]["namespace"] = namespace.clone();
+        policy
+    })
+    .collect()
+}
+
+/// The ConfigMaps of a cluster are not listed, so they never count as new.
+fn is_new_policy(policy: &Value, live_objects: &[&Value]) -> bool {
+    let is_live = |live: &&Value| {
+        live["kind"] == policy["kind"]
+            && ["name", "namespace"]
+                .iter()
+                .all(|field| live["metadata"][field] == policy["metadata"][field])
+            && is_part_of(&policy["spec"], &live["spec"])
+    };
+    policy["kind"] != "ConfigMap" && !live_objects.iter().any(is_live)
+}
+
+/// Whether a live value has all that is rendered. An API server leaves out what is empty or zero.
+fn is_part_of(rendered: &Value, live: &Value) -> bool {
+    leaves(rendered).into_iter().all(|(steps, value)| {
+        let is_empty = [Value::Null, json!(""), json!(0), json!(false), json!({})].contains(value);
+        is_same(value, at(live, &steps))
+            || is_empty && (value.is_null() || value.is_object() || at(live, &steps).is_null())
+    })
 }
 
 fn differences(rendered: &Value, live: &Value) -> Vec<Field> {

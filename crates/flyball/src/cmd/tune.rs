@@ -260,23 +260,28 @@ fn case(args: &Args, sources: &[Source], all: &[Scenario]) -> Result<Case, CaseE
 }
 
 fn goal(args: &Args, source: &Source) -> Goal {
-    let mut goal = Goal::default();
-    goal.yardstick = args.scenario.yardstick(source);
-    args.weight.apply_to(&mut goal.yardstick);
-    goal.yardstick.is_target = args.pain == Some(OverloadMeasure::Above);
-    goal.yardstick.is_recorded &= args.pain.is_none();
+    let mut yardstick = args.scenario.yardstick(source);
+    args.weight.apply_to(&mut yardstick);
+    yardstick.is_target = args.pain == Some(OverloadMeasure::Above);
+    yardstick.is_recorded &= args.pain.is_none();
     if args.pain == Some(OverloadMeasure::Unserved) {
-        goal.yardstick.burst = Burst::ToLimit;
+        yardstick.burst = Burst::ToLimit;
     }
 
-    goal.has_period = args.feature_gates.enabled(Gate::ConfigurableSyncPeriod);
-    goal.peak_percent = args.peak;
-    goal.seeds = args.seeds;
-    goal.autoscaler.clone_from(&source.hpa);
-    goal.fixed.clone_from(&args.keep);
-    goal.fixed
-        .extend(args.lower_minimum.then(|| ALL_RESOURCES.to_owned()));
-    goal
+    Goal {
+        autoscaler: source.hpa.clone(),
+        yardstick,
+        has_period: args.feature_gates.enabled(Gate::ConfigurableSyncPeriod),
+        peak_percent: args.peak,
+        seeds: args.seeds,
+        fixed: args
+            .keep
+            .iter()
+            .cloned()
+            .chain(args.lower_minimum.then(|| ALL_RESOURCES.to_owned()))
+            .collect(),
+        ..Goal::default()
+    }
 }
 
 fn advice(args: &Args, case: &Case, found: Option<&Found>) -> crate::Result<Advice> {

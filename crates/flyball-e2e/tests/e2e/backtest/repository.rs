@@ -419,6 +419,22 @@ fn a_new_option_in_the_repository_is_another_setting() {
 }
 
 #[test]
+fn a_new_budget_in_the_repository_fails_if_it_blocks_a_drain() {
+    let case = "only-the-cluster-knows";
+    let repository = Repository::of(&format!("writing/{case}/input"));
+    let file = "apps/prod/web.yaml";
+    let budget = "{apiVersion: policy/v1, kind: PodDisruptionBudget, metadata: {name: web}, spec: {selector: {}, minAvailable: 100%}}";
+    repository.write(file, &format!("{}\n---\n{budget}\n", repository.read(file)));
+
+    let ended = backtest(&stuck(), &cluster_of(case), &repository, "--with .");
+
+    assert!(
+        ended.code == 1 && ended.out.contains("blocks a drain"),
+        "{ended:?}"
+    );
+}
+
+#[test]
 fn a_change_is_measured_on_the_same_load_and_harm_comes_first() {
     let half = |pods, bounds, cores| Half {
         pods,

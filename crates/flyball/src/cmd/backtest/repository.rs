@@ -8,7 +8,7 @@ use flyball_cluster::client::Cluster;
 use flyball_cluster::deployers::deployers;
 use flyball_lint::fix::valid::new_problem;
 use flyball_render::repository::Repository;
-use flyball_render::repository::matching::Advice;
+use flyball_render::repository::matching::{Advice, POLICIES};
 use serde_json::Value;
 
 use super::pull_request::{Outcome, markdown};
@@ -82,7 +82,15 @@ pub(super) async fn of_proposal(
 }
 
 /// The objects of those services for which the repository has other settings. It fails for one whose source is not clear.
-pub(super) fn proposal(repository: &Repository, subjects: &[Subject]) -> crate::Result<Vec<Value>> {
+pub(super) fn proposal(
+    repository: &Repository,
+    subjects: &[Subject],
+    objects: &[Value],
+) -> crate::Result<Vec<Value>> {
+    let policies: Vec<_> = objects
+        .iter()
+        .filter(|object| POLICIES.iter().any(|kind| object["kind"] == *kind))
+        .collect();
     let mut proposal = Vec::new();
     let mut absent = Vec::new();
     for [autoscaler, workload] in subjects.iter().map(Subject::objects) {
@@ -93,7 +101,7 @@ pub(super) fn proposal(repository: &Repository, subjects: &[Subject]) -> crate::
             )))
         };
         match repository
-            .proposal_for(&autoscaler, &workload)
+            .proposal_for(&autoscaler, &workload, &policies)
             .map_err(unclear)?
         {
             Some(objects) => proposal.extend(objects),

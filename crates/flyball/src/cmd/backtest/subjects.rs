@@ -135,7 +135,7 @@ async fn in_namespace(
     }
 
     if let Some(repository) = repository {
-        let proposal = super::repository::proposal(repository, &subjects)?;
+        let proposal = super::repository::proposal(repository, &subjects, &objects)?;
         return Ok(Subject::proposed(&objects, &proposal, default));
     }
     Ok(subjects)
