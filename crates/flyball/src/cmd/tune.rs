@@ -252,7 +252,7 @@ fn case(args: &Args, sources: &[Source], all: &[Scenario]) -> Result<Case, CaseE
     let scenarios = Scenarios {
         all,
         document: source.document.value(),
-        objects: source.objects(),
+        objects: source.simulated_objects().unwrap_or_default(),
         is_from_cluster: args.scenario.reads_cluster(),
         facts: &source.export,
     };

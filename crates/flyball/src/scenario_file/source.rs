@@ -120,7 +120,7 @@ impl Source {
     }
 
     /// The manifests that it simulates, with the annotations of `--set`. `None` for a scenario file.
-    pub(super) fn simulated_objects(&self) -> Option<&[Object]> {
+    pub(crate) fn simulated_objects(&self) -> Option<&[Object]> {
         match &self.origin {
             Origin::Manifests(objects) => Some(self.annotated.as_ref().unwrap_or(objects)),
             Origin::File(_) | Origin::BuiltIn(_) => None,
