@@ -79,9 +79,7 @@ pub fn review(
     let has_backlog = FixedBacklog::of(&world, 0).is_some();
     let candidate = proposed_candidate(case, world, workload)?;
     let change = Change::of_user(case, &candidate);
-    let changes_backlog = has_backlog
-        && (*candidate.autoscaler.hpa != *case.hpa()
-            || case.pod_size(&candidate) != case.pod_size(&case.unchanged));
+    let changes_backlog = has_backlog && changes_replicas(case, &candidate);
 
     let objections = change
         .findings()
@@ -107,6 +105,17 @@ pub fn review(
         costs_like_advice: !changes_backlog && is_excused_by_advice(change),
         candidate,
     })
+}
+
+/// Whether a proposal may have other replicas than today. Only a memory target follows the memory request.
+fn changes_replicas(case: &Case, candidate: &Candidate) -> bool {
+    let new = case.pod_size(candidate);
+    let old = case.pod_size(&case.unchanged);
+    let has_other_cpu = new.cores.total_cmp(&old.cores).is_ne();
+
+    *candidate.autoscaler.hpa != *case.hpa()
+        || has_other_cpu
+        || new != old && candidate.scales_on("memory")
 }
 
 pub(crate) fn proposed_candidate(

@@ -97,7 +97,7 @@ pub(crate) static RULES: &[Rule] = &[
     Rule::caution("jvm", "JVMs without a CPU limit", when::changes_resources, workload::check_jvm_processors),
     Rule::harm("start", "slow starts", "a start no longer fits its probes", when::may_fail_start, start::check_deadline),
     Rule::caution("warm-up", "the warm-up of new pods", when::lowers_cpu_request, start::check_warm_up),
-    Rule::harm("request-above-limit", "limits", "a request is above its limit", when::changes_resources, policies::check_own_limits),
+    Rule::harm("request-above-limit", "limits", "a request is above its limit", when::changes_pods, policies::check_own_limits),
     Rule::harm("limit-range", "LimitRanges", "a LimitRange rejects the pods", when::may_break_limit_range, policies::check_limit_ranges),
     Rule::harm("quota", "quotas", "a quota is too small", when::may_exceed_quota, policies::check_quota),
     Rule::caution("shared-quota", "quotas", when::advises_resources, policies::check_shared_quota).with_id("quota"),

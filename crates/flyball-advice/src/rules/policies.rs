@@ -15,21 +15,28 @@ const QUOTAS: &str = "ResourceQuotas";
 
 /// An API server refuses such a workload.
 pub(super) fn check_own_limits(change: Change<'_>) -> Check {
-    change.new.containers.iter().try_for_each(|container| {
-        let amounts = [
-            ("CPU", container.cpu_request, container.cpu_limit),
-            ("memory", container.memory_request, container.memory_limit),
-        ];
-        let above = amounts
-            .into_iter()
-            .find(|(_, request, limit)| limit.is_some_and(|limit| *request > limit));
-        fail_for(above.map(|(resource, ..)| {
-            format!(
-                "the {resource} request of the container {} would be above its limit",
-                container.name
-            )
-        }))
-    })
+    let pod = change.workload().pod_with(&change.new.containers);
+
+    pod.spec()
+        .containers
+        .iter()
+        .chain(&pod.spec().init_containers)
+        .try_for_each(|container| {
+            let resources = &container.resources;
+            let above = ["cpu", "memory"].into_iter().find(|resource| {
+                let both = resources
+                    .requests
+                    .get(*resource)
+                    .zip(resources.limits.get(*resource));
+                both.is_some_and(|(request, limit)| request.milli_value() > limit.milli_value())
+            });
+            fail_for(above.map(|resource| {
+                format!(
+                    "the {resource} request of the container {} would be above its limit",
+                    container.name
+                )
+            }))
+        })
 }
 
 pub(super) fn check_limit_ranges(change: Change<'_>) -> Check {

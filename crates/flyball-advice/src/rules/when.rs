@@ -44,11 +44,14 @@ pub(super) fn changes_resources(change: Change<'_>) -> bool {
     change.new.containers != change.today.containers
 }
 
-/// A proposal can also have new init containers or a new LimitRange.
+/// A proposal can also have new init containers.
+pub(super) fn changes_pods(change: Change<'_>) -> bool {
+    changes_resources(change) || proposes_other_pods(change)
+}
+
+/// A proposal can also have a new LimitRange.
 pub(super) fn may_break_limit_range(change: Change<'_>) -> bool {
-    changes_resources(change)
-        || proposes_other_pods(change)
-        || is_proposal(change) && change.workload().limit_ranges.read().is_some()
+    changes_pods(change) || is_proposal(change) && change.workload().limit_ranges.read().is_some()
 }
 
 pub(super) fn proposes_other_pods(change: Change<'_>) -> bool {

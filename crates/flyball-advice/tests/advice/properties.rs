@@ -164,3 +164,30 @@ fn both_properties_hold_for_services_with_several_traits() {
     assert_advice_is_accepted(6 * TRAITS.len());
     assert_lost_input_is_named(3 * TRAITS.len());
 }
+
+#[test]
+fn less_memory_is_also_accepted_for_a_worker_whose_backlog_cannot_be_replayed() {
+    let worker = Service::idle().changed(|it| {
+        let target = json!({"type": "AverageValue", "averageValue": "10"});
+        it.hpa["metadata"]["annotations"] = json!({"flyball.dev/metric-kind": "backlog"});
+        it.hpa["spec"]["metrics"] = json!([{"type": "External", "external": {"metric": {"name": "jobs"}, "target": target}}]);
+        it.load = json!({"external": {"jobs": wave("10", "60")}});
+        it.app()["resources"]["requests"]["memory"] = "4Gi".into();
+    });
+    let advice = worker.advice();
+    let resized = advice
+        .new_sizes()
+        .unwrap()
+        .resized(&worker.workload)
+        .unwrap();
+
+    let review = worker.review(&worker.changed(|it| it.workload = resized.clone()));
+    assert!(
+        advice.backlog.is_some() && !review.changes_backlog && review.decisive_rule().is_none()
+    );
+    assert!(
+        worker
+            .review(&worker.changed(|it| it.set_pods(3, 5)))
+            .changes_backlog
+    );
+}

@@ -731,12 +731,14 @@ fn is_new_policy(policy: &Value, live_objects: &[&Value]) -> bool {
     policy["kind"] != "ConfigMap" && !live_objects.iter().any(is_live)
 }
 
-/// Whether a live value has all that is rendered. An API server leaves out what is empty or zero.
+/// Whether a live value has all that is rendered. An API server leaves out an empty text, `false`, and a delay of zero.
 fn is_part_of(rendered: &Value, live: &Value) -> bool {
     leaves(rendered).into_iter().all(|(steps, value)| {
-        let is_empty = [Value::Null, json!(""), json!(0), json!(false), json!({})].contains(value);
-        is_same(value, at(live, &steps))
-            || is_empty && (value.is_null() || value.is_object() || at(live, &steps).is_null())
+        let own = at(live, &steps);
+        let is_delay = steps.last().is_some_and(|field| field.ends_with("Seconds"));
+        let is_left_out =
+            own.is_null() && (*value == "" || *value == false || is_delay && *value == 0);
+        value.is_null() || value.is_object() || is_left_out || is_same(value, own)
     })
 }
 

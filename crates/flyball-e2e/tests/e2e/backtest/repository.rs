@@ -423,7 +423,7 @@ fn a_new_budget_in_the_repository_fails_if_it_blocks_a_drain() {
     let case = "only-the-cluster-knows";
     let repository = Repository::of(&format!("writing/{case}/input"));
     let file = "apps/prod/web.yaml";
-    let budget = "{apiVersion: policy/v1, kind: PodDisruptionBudget, metadata: {name: web}, spec: {selector: {}, minAvailable: 100%}}";
+    let budget = "{apiVersion: policy/v1, kind: PodDisruptionBudget, metadata: {name: web}, spec: {selector: {}, maxUnavailable: 0}}";
     repository.write(file, &format!("{}\n---\n{budget}\n", repository.read(file)));
 
     let ended = backtest(&stuck(), &cluster_of(case), &repository, "--with .");
