@@ -1,4 +1,4 @@
-//! Replays a candidate on a load, and remembers the result. No other file of this crate runs a simulation.
+//! Replays a candidate on a load, and remembers the result. Each cost and each rule gets its results from here.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, PoisonError};
