@@ -93,7 +93,7 @@ impl Outcome {
             limited_by: best.limited_by,
             points: listed
                 .iter()
-                .map(|other| Tradeoff::without_drawback(case, other))
+                .map(|other| Tradeoff::without_rule(case, other))
                 .collect(),
             tried: search.tried(),
             ..Self::new(case, &best.candidate, None)

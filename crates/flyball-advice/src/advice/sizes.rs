@@ -17,7 +17,7 @@ pub use self::result::UNSEEN;
 use crate::candidate::{Fields, MAXIMUM, MINIMUM};
 use crate::case::kept::RESOURCES;
 
-/// The result. A value that stays is `None`. All figures compare today with the whole result, which includes the advice for the
+/// The result. A value that stays is `None`. All numbers compare today with the whole result, which includes the advice for the
 /// autoscaler.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Sizes {

@@ -47,7 +47,7 @@ pub struct Tradeoff {
 
 impl Tradeoff {
     pub(super) fn new(case: &Case, other: &Candidate, advised: &Candidate) -> Self {
-        let plain = Self::without_drawback(case, other);
+        let plain = Self::without_rule(case, other);
         let is_named = other.set.is_empty() || other == advised;
         let objection = (!is_named)
             .then(|| Change::step(case, advised, other).objection())
@@ -78,7 +78,7 @@ impl Tradeoff {
     }
 
     /// The settings for a queue have no other drawback than their waits.
-    pub(super) fn without_drawback(case: &Case, other: &Candidate) -> Self {
+    pub(super) fn without_rule(case: &Case, other: &Candidate) -> Self {
         let usage = case.usage(other);
         Self {
             set: other.set.clone(),

@@ -102,7 +102,7 @@ pub(super) fn check_gain(change: Change<'_>) -> Check {
     check_gain_of(change, WORTH)
 }
 
-/// Fails unless a step lowers the cost by this part. The reason has figures that the reader sees.
+/// Fails unless a step lowers the cost by this part. The reason has numbers that the reader sees.
 fn check_gain_of(change: Change<'_>, least: f64) -> Check {
     let Change {
         case, before, new, ..

@@ -30,7 +30,7 @@ pub struct Held {
     pub value: Size,
     /// The id of the rule that holds it.
     pub rule: String,
-    /// The same with this service's figures, as a clause.
+    /// The same with this service's numbers, as a clause.
     pub why: String,
     /// The hours of today's pods that half of it could save at most.
     pub withheld_hours: f64,

@@ -1,4 +1,4 @@
-//! Builds the sizes of a choice, with their figures and their sentences.
+//! Builds the sizes of a choice, with their numbers and their sentences.
 
 use flyball_manifest::scaled_workload::ObjectSource;
 use flyball_scenario::output::text::amount;
