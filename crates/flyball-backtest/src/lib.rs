@@ -25,6 +25,7 @@ pub mod cluster;
 pub mod cost;
 mod error;
 mod fit;
+mod history;
 mod judge;
 mod metric;
 mod model;

@@ -4,52 +4,36 @@
 //! remain.
 
 use std::path::PathBuf;
+use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
-use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
 use flyball_advice::case::goal::Allowances;
-use flyball_advice::case::record::Record;
 use flyball_api::time;
-use flyball_client::prometheus::{Prometheus, QueryError};
+use flyball_client::prometheus::Prometheus;
 use flyball_clock::Clock;
 use flyball_cluster::client::Cluster;
 use flyball_explain::input::export::messages::without_secrets;
-use flyball_explain::input::unread::unread_resource;
-use flyball_manifest::scaled_workload::container::WorkloadContainer;
-use flyball_manifest::scaled_workload::{ObjectSource, ScaledWorkload};
+use flyball_manifest::scaled_workload::ObjectSource;
 use flyball_scenario::scenario::Controller;
 use flyball_scenario::scenario::unit::Seconds;
 use flyball_sim::figures::yardstick::Yardstick;
 use futures::{StreamExt as _, stream};
 use serde_json::Value;
 
+use crate::history::{HistoryReader, ends_the_run, fingerprint, inventory};
 use crate::judge::{Effort, Judge};
 use crate::metric::{Metric, MetricType};
 use crate::more_load::{Allocatable, Peak};
-use crate::past::Past;
-use crate::queue::jobs::Jobs;
-use crate::queue::{GivenJobs, Queue, QueueMetrics, may_have_queue};
-use crate::read::inventory::Inventory;
+use crate::queue::{GivenJobs, may_have_queue};
+use crate::read::Unread;
 use crate::read::missing::{Missing, missing};
-use crate::read::query::{CPU, CpuRate, Queries};
-use crate::read::range::{Grid, Ranges};
-use crate::read::sizing::SizingRecord;
-use crate::read::{Reader, Unread};
-use crate::record::with_past;
+use crate::read::query::{CPU, CpuRate};
 use crate::resume::Finished;
 use crate::row::Judgement;
-use crate::subject::{self, Subject};
+use crate::subject::Subject;
 use crate::total::Total;
 use crate::{BacktestError, Outcome, Report, Row, cluster};
-
-/// **Bound:** the records that stay in memory, and their steps: 40 weeks with a sample every 30 s, or about 60 MB. Reading each again for
-/// the full search doubles the work of Prometheus. In a larger cluster, the time limit of that search already prevents this.
-const KEPT_MAX: usize = 100;
-const KEPT_STEPS_MAX: usize = 40 * 20_160;
-
-/// The times at which a run is compared with an interrupted one.
-const FINGERPRINT_STEPS: usize = 8;
 
 /// What a backtest is asked.
 #[derive(Clone, Debug, Default)]
@@ -105,32 +89,6 @@ pub struct Backtest {
     nodes: Option<Allocatable>,
     /// Each subject, with its row once that is made.
     subjects: Vec<(Arc<Subject>, Option<Row>)>,
-}
-
-/// Where the past comes from.
-#[derive(Debug)]
-struct HistoryReader {
-    client: Prometheus,
-    cluster: Option<Cluster>,
-    inventory: Inventory,
-    grid: Grid,
-    options: Arc<Options>,
-    kept: Mutex<Vec<Arc<Recorded>>>,
-}
-
-/// All that was read about a subject.
-#[derive(Debug)]
-struct Recorded {
-    subject: Arc<Subject>,
-    cpu_rate: CpuRate,
-    past: Past,
-    /// The jobs of its queue if that has a counter. The error says why there can be no advice.
-    jobs: Result<Option<Jobs>, String>,
-    workload: ScaledWorkload,
-    proposed_workload: Option<ScaledWorkload>,
-    record: Record,
-    /// The error of a query for that record.
-    failed_query: Option<String>,
 }
 
 /// Why one subject has no record.
@@ -206,7 +164,6 @@ impl Backtest {
                 inventory,
                 grid,
                 options: Arc::new(options),
-                kept: Mutex::default(),
             },
             finished,
         })
@@ -334,65 +291,6 @@ impl Backtest {
     }
 }
 
-/// What Prometheus has for the time that ends at `until`, and the steps of that time.
-async fn inventory(
-    client: &Prometheus,
-    subjects: &[Subject],
-    options: &Options,
-    until: i64,
-) -> Result<(Inventory, Grid), BacktestError> {
-    let length = options.length.as_secs() as i64;
-    let namespace = subjects.first().map_or("default", Subject::namespace);
-    let inventory =
-        Inventory::take(client, &options.labels, namespace, until - length..until).await?;
-
-    // Query frontends keep results for times that are multiples of the step.
-    let step = inventory.step;
-    let count = (length / step).max(1);
-    Ok((
-        inventory,
-        Grid {
-            start: (until / step - count) * step,
-            step,
-            count: count as usize,
-        },
-    ))
-}
-
-/// A few recorded values of the first subject; `None` if they can't be read. They leave out the end, where late samples can still arrive.
-async fn fingerprint(
-    client: &Prometheus,
-    inventory: &Inventory,
-    grid: Grid,
-    subjects: &[Subject],
-) -> Result<Option<String>, QueryError> {
-    let Some(subject) = subjects.first() else {
-        return Ok(None);
-    };
-    let few = Grid {
-        step: grid.step * grid.count.div_ceil(FINGERPRINT_STEPS) as i64,
-        count: FINGERPRINT_STEPS.min(grid.count),
-        ..grid
-    };
-
-    match Ranges::new(client, inventory.replicas, few)
-        .together(&Queries::new(subject, &inventory.place).fingerprints())
-        .await
-    {
-        Ok(values) => Ok(Some(format!("{values:?}"))),
-        Err(error) if ends_the_run(&error) => Err(error),
-        Err(_) => Ok(None),
-    }
-}
-
-/// Whether an error would also hit the queries of all other subjects.
-const fn ends_the_run(error: &QueryError) -> bool {
-    matches!(
-        error,
-        QueryError::Unreachable(_) | QueryError::Denied(_) | QueryError::Busy(_)
-    )
-}
-
 /// How much a full search may gain for a row; `None` if there is nothing to search.
 fn promise(row: &Row) -> Option<(u64, u64)> {
     let is_open = !row.judgement.searched
@@ -444,7 +342,7 @@ impl HistoryReader {
         cpu_rate: CpuRate,
         work: impl FnOnce(&Judge<'_>) -> T + Send + 'static,
     ) -> Result<Result<T, NoRecord>, BacktestError> {
-        let recorded = match self.recorded(subject, cpu_rate).await {
+        let recorded = match self.read(subject, cpu_rate).await {
             Ok(recorded) => recorded,
             Err(Unread::Missing(why)) => {
                 return Ok(Err(NoRecord {
@@ -480,122 +378,5 @@ impl HistoryReader {
             why: format!("its simulation has failed: {why}"),
             is_failure: true,
         }))
-    }
-
-    /// From memory, if it was kept.
-    async fn recorded(
-        &self,
-        subject: &Arc<Subject>,
-        cpu_rate: CpuRate,
-    ) -> Result<Arc<Recorded>, Unread> {
-        let kept = || self.kept.lock().unwrap_or_else(PoisonError::into_inner);
-        let is_same =
-            |it: &&Arc<Recorded>| Arc::ptr_eq(&it.subject, subject) && it.cpu_rate == cpu_rate;
-        let known = kept().iter().find(is_same).cloned();
-        if let Some(known) = known {
-            return Ok(known);
-        }
-
-        let recorded = Arc::new(self.read(subject, cpu_rate).await?);
-        if kept().len() < KEPT_MAX.min(KEPT_STEPS_MAX / self.grid.count) {
-            kept().push(recorded.clone());
-        }
-        Ok(recorded)
-    }
-
-    async fn read(&self, subject: &Arc<Subject>, cpu_rate: CpuRate) -> Result<Recorded, Unread> {
-        if let Some(why) = &subject.obstacle {
-            return Err(Unread::Missing(why.clone()));
-        }
-        let metrics = |one: &Subject| Metric::all(&one.hpa).map_err(Unread::Missing);
-        let present = metrics(subject)?;
-        let more = subject.proposal.as_deref().map(metrics).transpose()?;
-        let mut reader = Reader {
-            ranges: Ranges::new(&self.client, self.inventory.replicas, self.grid),
-            queries: Queries::new(subject, &self.inventory.place),
-            inventory: &self.inventory,
-            cpu_rate,
-        };
-        let template = subject.admitted_pod();
-        let mut more = more.unwrap_or_default();
-
-        let queue = Queue::of(subject, &self.options);
-        let mut finished = None;
-        if let Ok(Some(queue)) = &queue {
-            finished = Some(
-                reader
-                    .finished_jobs(&queue.counter, subject, queue.scopes)
-                    .await?,
-            );
-
-            // The queue of a proposal is simulated, so its metrics need no record.
-            if let Some(Ok(proposed)) = subject.proposal.as_deref().map(QueueMetrics::of) {
-                more.retain(|metric| !proposed.has(metric));
-            }
-        }
-
-        let mut record = reader.read(&present, &more, &template).await?;
-        let mut live = Vec::new();
-        if let Some(cluster) = &self.cluster {
-            live = cluster::pods(cluster, subject)
-                .await
-                .unwrap_or_else(|_| vec![unread_resource("pods")]);
-            live.extend(cluster::config_maps(cluster, subject).await);
-        }
-        if record.startups.is_empty() {
-            record.startups =
-                subject::startups(live.iter().filter(|object| object["kind"] == "Pod"));
-        }
-        if record.startups.is_empty() {
-            record.startups.clone_from(&subject.startups);
-        }
-
-        let (past, jobs) = if let (Ok(Some(queue)), Some((finished, scope))) = (&queue, finished) {
-            let wakes = subject.waking_operator().is_some();
-            let (past, finished) = Past::of_queue(record, &template, finished, wakes);
-            let jobs = Jobs::of(queue, &past, &finished, scope);
-            (past, jobs.map(Some))
-        } else {
-            (Past::of(record, &template), queue.map(|_| None))
-        };
-
-        let (workload, proposed_workload) =
-            subject.scaled_workloads(&live, self.options.source, &past.pod);
-        let container = workload.main().map(WorkloadContainer::name);
-        let SizingRecord {
-            mut record,
-            failed_query,
-        } = match container.filter(|_| self.options.load_factor.is_none()) {
-            Some(container) => {
-                reader
-                    .sizing(container, past.pod.containers().count() > 1)
-                    .await?
-            }
-            None => SizingRecord::default(),
-        };
-
-        // The load of a container's metric is only that of this container.
-        if present
-            .iter()
-            .any(|metric| metric.source == MetricType::Cpu && !metric.container.is_empty())
-        {
-            record.main_share = Some(1.0);
-        }
-        Ok(Recorded {
-            subject: subject.clone(),
-            cpu_rate,
-            record: with_past(
-                record,
-                &past,
-                &subject.hpa,
-                container.unwrap_or_default(),
-                cpu_rate,
-            ),
-            past,
-            jobs,
-            workload,
-            proposed_workload,
-            failed_query,
-        })
     }
 }

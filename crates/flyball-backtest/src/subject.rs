@@ -414,6 +414,11 @@ impl Subject {
         &self.hpa
     }
 
+    /// Whether the workload has an autoscaler.
+    pub fn has_autoscaler(&self) -> bool {
+        !self.manifest.is_null()
+    }
+
     /// Its namespace.
     pub fn namespace(&self) -> &str {
         text(&self.hpa, "/metadata/namespace")

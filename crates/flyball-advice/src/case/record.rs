@@ -1,7 +1,11 @@
 //! What is known about the past of a service besides its load. It judges nothing.
 
+pub mod container;
+pub mod cpu_use;
 pub mod memory;
 pub mod spread;
+
+use std::collections::BTreeMap;
 
 use flyball_api::json::items;
 use flyball_manifest::scaled_workload::Input;
@@ -11,6 +15,7 @@ use flyball_sim::recorded_pods::{RecordedPods, value_at};
 use flyball_workloads::load::curve::{Nano, UNIT};
 use serde_json::Value;
 
+use self::container::ContainerRecord;
 use self::memory::MemoryRecord;
 use self::spread::SpreadRecord;
 use crate::load_facts::LoadFacts;
@@ -36,6 +41,8 @@ pub struct Record {
     pub gaps: Vec<RecordGap>,
     /// Why the recorded replicas speak against the simulation.
     pub contradiction: Option<String>,
+    /// Each container of the pods, by its name.
+    pub containers: BTreeMap<String, ContainerRecord>,
     /// The working sets.
     pub memory: Input<MemoryRecord>,
     /// The names of the containers that were OOM-killed.
