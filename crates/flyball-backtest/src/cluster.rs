@@ -25,7 +25,7 @@ use serde_json::{Value, json};
 
 use crate::BacktestError;
 use crate::more_load::Allocatable;
-use crate::read::query::DESIRED;
+use crate::read::query::{DEPLOYMENT_WANTED, DESIRED};
 use crate::subject::Subject;
 
 /// The workloads that autoscalers usually scale.
@@ -198,7 +198,9 @@ pub async fn find(
 
 async fn has_autoscalers(client: Prometheus, place: String) -> (String, Result<bool, QueryError>) {
     let client = client.with_time_limit(Duration::from_secs(15));
-    let question = format!("count(last_over_time({DESIRED}[6h]))");
+    let question = [DESIRED, DEPLOYMENT_WANTED]
+        .map(|it| format!("count(last_over_time({it}[6h]))"))
+        .join(" or ");
 
     let found = client.instant(&question, None).await;
     (place, found.map(|series| !series.is_empty()))

@@ -1,5 +1,6 @@
 //! Reads all that is known about the past of one workload, from Prometheus and from the cluster.
 
+use std::borrow::Cow;
 use std::sync::Arc;
 
 use flyball_advice::case::record::Record;
@@ -14,16 +15,14 @@ use crate::past::Past;
 use crate::queue::jobs::Jobs;
 use crate::queue::{Queue, QueueMetrics};
 use crate::read::inventory::Inventory;
-use crate::read::query::{CpuRate, Queries};
-use crate::read::range::{Grid, Ranges};
+use crate::read::jobs::Scope;
+use crate::read::query::{CpuRate, DEPLOYMENT_WANTED, DESIRED, STATEFUL_SET_WANTED};
+use crate::read::range::{Column, Grid};
 use crate::read::sizing::SizingRecord;
-use crate::read::{Reader, Unread};
+use crate::read::{self, Reader, Unread};
 use crate::record::with_past;
 use crate::subject::{self, Subject};
 use crate::{BacktestError, Options, cluster};
-
-/// The times at which a run is compared with an interrupted one.
-const FINGERPRINT_STEPS: usize = 8;
 
 /// Where the past comes from.
 #[derive(Debug)]
@@ -39,15 +38,93 @@ pub(crate) struct HistoryReader {
 #[derive(Debug)]
 pub(crate) struct Recorded {
     pub subject: Arc<Subject>,
-    pub cpu_rate: CpuRate,
+    pub workload: ScaledWorkload,
+    pub proposed_workload: Option<ScaledWorkload>,
+    /// The error of a query for the sizes.
+    pub failed_query: Option<String>,
+    samples: Samples,
+    latest: RecordedPast,
+    /// The part of the rules' record that doesn't depend on the replay.
+    sizes: Record,
+}
+
+/// The past of a subject with one [`CpuRate`].
+#[derive(Clone, Debug)]
+pub(crate) struct RecordedPast {
     pub past: Past,
     /// The jobs of its queue if that has a counter. The error says why there can be no advice.
     pub jobs: Result<Option<Jobs>, String>,
-    pub workload: ScaledWorkload,
-    pub proposed_workload: Option<ScaledWorkload>,
     pub record: Record,
-    /// The error of a query for that record.
-    pub failed_query: Option<String>,
+}
+
+/// What a past is made of.
+#[derive(Debug)]
+struct Samples {
+    record: read::Record,
+    /// The jobs that its queue has finished in each step, and whose they are.
+    finished: Option<(Column, Scope)>,
+}
+
+impl Samples {
+    /// Its record for the rules is still empty.
+    fn past(&self, subject: &Subject, options: &Options, cpu_rate: CpuRate) -> RecordedPast {
+        let mut record = self.record.clone();
+        for load in &mut record.loads {
+            if let Some(smoothed) = load
+                .smoothed
+                .take()
+                .filter(|_| cpu_rate == CpuRate::Smoothed)
+            {
+                load.values = smoothed;
+            }
+        }
+
+        let template = subject.admitted_pod();
+        let (past, jobs) = match (Queue::of(subject, options), &self.finished) {
+            (Ok(Some(queue)), Some((finished, scope))) => {
+                let wakes = subject.waking_operator().is_some();
+                let (past, finished) = Past::of_queue(record, &template, finished.clone(), wakes);
+                let jobs = Jobs::of(&queue, &past, &finished, *scope);
+                (past, jobs.map(Some))
+            }
+            (queue, _) => (Past::of(record, &template), queue.map(|_| None)),
+        };
+        RecordedPast {
+            past,
+            jobs,
+            record: Record::default(),
+        }
+    }
+}
+
+impl Recorded {
+    /// Whether smoothing gives another past.
+    pub(crate) fn can_be_smoothed(&self) -> bool {
+        let mut loads = self.samples.record.loads.iter();
+        loads.any(|it| it.smoothed.is_some())
+    }
+
+    /// The smoothed past is only made when it is asked for.
+    pub(crate) fn past(&self, options: &Options, cpu_rate: CpuRate) -> Cow<'_, RecordedPast> {
+        if cpu_rate == CpuRate::Latest {
+            return Cow::Borrowed(&self.latest);
+        }
+
+        let mut smoothed = self.samples.past(&self.subject, options, cpu_rate);
+        smoothed.record = self.record(&smoothed.past, cpu_rate);
+        Cow::Owned(smoothed)
+    }
+
+    fn record(&self, past: &Past, cpu_rate: CpuRate) -> Record {
+        let container = self.workload.main().map_or("", WorkloadContainer::name);
+        with_past(
+            self.sizes.clone(),
+            past,
+            &self.subject.hpa,
+            container,
+            cpu_rate,
+        )
+    }
 }
 
 /// What Prometheus has for the time that ends at `until`, and the steps of that time.
@@ -59,8 +136,19 @@ pub(crate) async fn inventory(
 ) -> Result<(Inventory, Grid), BacktestError> {
     let length = options.length.as_secs() as i64;
     let namespace = subjects.first().map_or("default", Subject::namespace);
-    let inventory =
-        Inventory::take(client, &options.labels, namespace, until - length..until).await?;
+    let counts: &[_] = if subjects.iter().all(Subject::has_autoscaler) {
+        &[DESIRED]
+    } else {
+        &[DESIRED, DEPLOYMENT_WANTED, STATEFUL_SET_WANTED]
+    };
+    let inventory = Inventory::take(
+        client,
+        &options.labels,
+        namespace,
+        counts,
+        until - length..until,
+    )
+    .await?;
 
     // Query frontends keep results for times that are multiples of the step.
     let step = inventory.step;
@@ -75,7 +163,7 @@ pub(crate) async fn inventory(
     ))
 }
 
-/// A few recorded values of the first subject; `None` if they can't be read. They leave out the end, where late samples can still arrive.
+/// A few recorded values of the first subject; `None` if they can't be read.
 pub(crate) async fn fingerprint(
     client: &Prometheus,
     inventory: &Inventory,
@@ -85,17 +173,12 @@ pub(crate) async fn fingerprint(
     let Some(subject) = subjects.first() else {
         return Ok(None);
     };
-    let few = Grid {
-        step: grid.step * grid.count.div_ceil(FINGERPRINT_STEPS) as i64,
-        count: FINGERPRINT_STEPS.min(grid.count),
-        ..grid
-    };
 
-    match Ranges::new(client, inventory.replicas, few)
-        .together(&Queries::new(subject, &inventory.place).fingerprints())
+    match Reader::new(client, inventory, grid, subject)
+        .fingerprint()
         .await
     {
-        Ok(values) => Ok(Some(format!("{values:?}"))),
+        Ok(values) => Ok(Some(values)),
         Err(error) if ends_the_run(&error) => Err(error),
         Err(_) => Ok(None),
     }
@@ -110,34 +193,21 @@ pub(crate) const fn ends_the_run(error: &QueryError) -> bool {
 }
 
 impl HistoryReader {
-    pub(crate) async fn read(
-        &self,
-        subject: &Arc<Subject>,
-        cpu_rate: CpuRate,
-    ) -> Result<Recorded, Unread> {
+    pub(crate) async fn read(&self, subject: &Arc<Subject>) -> Result<Recorded, Unread> {
         if let Some(why) = &subject.obstacle {
             return Err(Unread::Missing(why.clone()));
         }
         let metrics = |one: &Subject| Metric::all(&one.hpa).map_err(Unread::Missing);
         let present = metrics(subject)?;
         let more = subject.proposal.as_deref().map(metrics).transpose()?;
-        let mut reader = Reader {
-            ranges: Ranges::new(&self.client, self.inventory.replicas, self.grid),
-            queries: Queries::new(subject, &self.inventory.place),
-            inventory: &self.inventory,
-            cpu_rate,
-        };
+        let mut reader = Reader::new(&self.client, &self.inventory, self.grid, subject);
         let template = subject.admitted_pod();
         let mut more = more.unwrap_or_default();
 
         let queue = Queue::of(subject, &self.options);
         let mut finished = None;
         if let Ok(Some(queue)) = &queue {
-            finished = Some(
-                reader
-                    .finished_jobs(&queue.counter, subject, queue.scopes)
-                    .await?,
-            );
+            finished = Some(reader.finished_jobs(&queue.counter, queue.scopes).await?);
 
             // The queue of a proposal is simulated, so its metrics need no record.
             if let Some(Ok(proposed)) = subject.proposal.as_deref().map(QueueMetrics::of) {
@@ -145,7 +215,7 @@ impl HistoryReader {
             }
         }
 
-        let mut record = reader.read(&present, &more, &template).await?;
+        let (mut record, usage) = reader.read(&present, &more, &template).await?;
         let mut live = Vec::new();
         if let Some(cluster) = &self.cluster {
             live = cluster::pods(cluster, subject)
@@ -161,27 +231,19 @@ impl HistoryReader {
             record.startups.clone_from(&subject.startups);
         }
 
-        let (past, jobs) = if let (Ok(Some(queue)), Some((finished, scope))) = (&queue, finished) {
-            let wakes = subject.waking_operator().is_some();
-            let (past, finished) = Past::of_queue(record, &template, finished, wakes);
-            let jobs = Jobs::of(queue, &past, &finished, scope);
-            (past, jobs.map(Some))
-        } else {
-            (Past::of(record, &template), queue.map(|_| None))
-        };
-
+        let samples = Samples { record, finished };
+        let latest = samples.past(subject, &self.options, CpuRate::Latest);
+        let pod = &latest.past.pod;
         let (workload, proposed_workload) =
-            subject.scaled_workloads(&live, self.options.source, &past.pod);
-        let container = workload.main().map(WorkloadContainer::name);
+            subject.scaled_workloads(&live, self.options.source, pod);
+
+        let main = workload.main().map(WorkloadContainer::name);
+        let declared: Vec<_> = pod.containers().map(|it| it.name.as_str()).collect();
         let SizingRecord {
             mut record,
             failed_query,
-        } = match container.filter(|_| self.options.load_factor.is_none()) {
-            Some(container) => {
-                reader
-                    .sizing(container, past.pod.containers().count() > 1)
-                    .await?
-            }
+        } = match main.filter(|_| self.options.load_factor.is_none()) {
+            Some(main) => reader.sizing(usage, main, &declared).await?,
             None => SizingRecord::default(),
         };
 
@@ -192,21 +254,17 @@ impl HistoryReader {
         {
             record.main_share = Some(1.0);
         }
-        Ok(Recorded {
+
+        let mut recorded = Recorded {
             subject: subject.clone(),
-            cpu_rate,
-            record: with_past(
-                record,
-                &past,
-                &subject.hpa,
-                container.unwrap_or_default(),
-                cpu_rate,
-            ),
-            past,
-            jobs,
             workload,
             proposed_workload,
             failed_query,
-        })
+            samples,
+            latest,
+            sizes: record,
+        };
+        recorded.latest.record = recorded.record(&recorded.latest.past, CpuRate::Latest);
+        Ok(recorded)
     }
 }

@@ -84,6 +84,7 @@ impl Past {
         record.loads.push(Load {
             metric: Metric::external(""),
             values: finished,
+            smoothed: None,
         });
 
         let is_asleep =
@@ -334,7 +335,7 @@ mod tests {
                 desired,
                 current,
                 loads: Vec::new(),
-                amounts: Vec::new(),
+                amounts: std::collections::BTreeMap::new(),
                 throttled: None,
                 startups: Vec::new(),
             };

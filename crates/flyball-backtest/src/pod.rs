@@ -8,6 +8,7 @@ pub(crate) enum Amount {
     CpuRequest,
     CpuLimit,
     MemoryRequest,
+    MemoryLimit,
 }
 
 impl Amount {
@@ -32,6 +33,7 @@ impl Amount {
             Self::CpuRequest => (ResourceBound::Request, "cpu"),
             Self::CpuLimit => (ResourceBound::Limit, "cpu"),
             Self::MemoryRequest => (ResourceBound::Request, "memory"),
+            Self::MemoryLimit => (ResourceBound::Limit, "memory"),
         }
     }
 }

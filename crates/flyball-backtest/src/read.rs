@@ -1,13 +1,22 @@
-//! Reads what Prometheus has recorded about one autoscaler. It chooses among the series that exist, and fills in nothing.
+//! Reads what Prometheus has recorded about one workload. It chooses among the series that exist, and fills in nothing.
+//!
+//! `samples.rs` sends each request, for a selector of `query.rs`. The other files do the arithmetic for one subject each.
 
+mod amounts;
 mod clusters;
 mod copies;
+mod counters;
+mod counts;
+mod cpu;
 pub mod events;
 pub(crate) mod inventory;
 pub mod jobs;
+mod memory;
 pub(crate) mod missing;
 mod names;
+mod need;
 mod place;
+mod pods;
 mod probe;
 pub(crate) mod query;
 pub(crate) mod range;
@@ -16,34 +25,44 @@ pub mod same_cluster;
 mod samples;
 pub mod scrapes;
 pub(crate) mod sizing;
+mod starts;
+mod steps;
 mod topics;
+pub(crate) mod troubles;
 
-use std::collections::BTreeMap;
+use std::collections::BTreeSet;
+use std::ops::Range;
 
+use flyball_advice::case::record::cpu_use::STEP_SECONDS;
+use flyball_advice::case::record::memory::RECORD_HOURS;
 use flyball_api::pod::admitted::{AdmittedPod, ResourceBound};
-use flyball_client::prometheus::QueryError;
+use flyball_client::prometheus::{Prometheus, QueryError};
 
-use crate::metric::{Aim, Metric, MetricType};
+use crate::metric::{Metric, MetricType};
 use crate::pod::Amount;
+use crate::subject::Subject;
+use amounts::Amounts;
+use cpu::CpuUsage;
 use inventory::Inventory;
 use missing::remedy;
-use query::{
-    CPU, CREATED, CURRENT, CpuRate, DESIRED, MAX, MEMORY, MIN, Queries, READY_TIME, STATUS, TARGET,
-};
-use range::{Column, Grid, Ranges};
+use need::{FIVE_MINUTES, HOUR, Need};
+use pods::Pods;
+use query::{CPU, CpuRate, DESIRED, MEMORY, Queries, STATUS};
+use range::{Column, Grid};
+use samples::SampleReader;
 
-/// Seconds between two values of bounds and targets.
-const SETTINGS_EVERY: i64 = 60;
-/// The same for requests, throttling and new pods.
-const PODS_EVERY: i64 = 300;
+const DAY: i64 = 86_400;
+/// The times at which a run is compared with an interrupted one.
+const FINGERPRINT_TIMES: usize = 4;
 
 /// The seconds after a pod has become ready until its load is recorded: a rate needs two scrapes.
 pub(crate) const NEW_POD: i64 = 60;
 
-/// The record of one autoscaler.
+/// The record of one workload during the replay.
 #[derive(Clone, Debug)]
 pub(crate) struct Record {
     pub grid: Grid,
+    /// Without an autoscaler, both are the replicas that the workload should have had.
     pub desired: Column,
     pub current: Column,
     /// The ready pods; `current` where they are not recorded.
@@ -53,8 +72,8 @@ pub(crate) struct Record {
     /// The total of each metric that was asked for; for memory, that of one pod.
     pub loads: Vec<Load>,
     /// The requests and limits by container.
-    pub amounts: Vec<(Amount, BTreeMap<String, Column>)>,
-    /// The part of the periods that was throttled; `None` if cpu is not used or has no limit.
+    pub amounts: Amounts,
+    /// For each five minutes, the part of the periods that was throttled; `None` if cpu is not used or has no limit.
     pub throttled: Option<Column>,
     /// The seconds that pods took to become ready.
     pub startups: Vec<f64>,
@@ -65,6 +84,15 @@ pub(crate) struct Record {
 pub(crate) struct Load {
     pub metric: Metric,
     pub values: Column,
+    /// The same with [`CpuRate::Smoothed`], if it is from the counters of cAdvisor.
+    pub smoothed: Option<Column>,
+}
+
+/// What was read for the replay, and what the sizes need again.
+pub(crate) struct Usage {
+    pods: Pods,
+    /// A load that is not CPU can do without it.
+    cpu: Result<CpuUsage, QueryError>,
 }
 
 /// Why there is no record.
@@ -81,249 +109,193 @@ impl From<QueryError> for Unread {
     }
 }
 
-/// Reads for one autoscaler.
+/// Reads for one workload.
 pub(crate) struct Reader<'r> {
-    pub ranges: Ranges<'r>,
-    pub queries: Queries<'r>,
-    pub inventory: &'r Inventory,
-    pub cpu_rate: CpuRate,
+    samples: SampleReader<'r>,
+    subject: &'r Subject,
+    queries: Queries<'r>,
+    inventory: &'r Inventory,
+    /// The steps of the replay.
+    grid: Grid,
+    /// The names of its native sidecars, once the replay is read. kube-state-metrics has their series among those of init containers.
+    sidecars: BTreeSet<String>,
 }
 
-impl Reader<'_> {
+impl<'r> Reader<'r> {
+    pub(crate) const fn new(
+        client: &'r Prometheus,
+        inventory: &'r Inventory,
+        grid: Grid,
+        subject: &'r Subject,
+    ) -> Self {
+        Self {
+            samples: SampleReader::new(client, inventory.replicas),
+            subject,
+            queries: Queries::new(subject, &inventory.place),
+            inventory,
+            grid,
+            sidecars: BTreeSet::new(),
+        }
+    }
+
     /// `present` are the metrics of the autoscaler, and `more` those of a proposal.
     pub(crate) async fn read(
         &mut self,
         present: &[Metric],
         more: &[Metric],
         template: &AdmittedPod,
-    ) -> Result<Record, Unread> {
-        let (mut record, _) = self.counts_with(Vec::new()).await?;
-        if is_empty(&record.desired) {
+    ) -> Result<(Record, Usage), Unread> {
+        let mut counts = self.counts().await?;
+        if self.subject.has_autoscaler() && is_empty(&counts.desired) {
             let why = format!("Prometheus has no {DESIRED} with its namespace and name");
             return Err(Unread::Missing(why));
         }
 
-        for metric in present.iter().chain(more) {
-            if !record.loads.iter().any(|it| it.metric.shares_load(metric)) {
-                let load = self.load(metric).await?;
-                record.loads.push(load);
+        let metrics = || present.iter().chain(more);
+        let uses_cpu = metrics().any(|it| it.source == MetricType::Cpu);
+        let pods = self.pods(self.replayed(), self.two_weeks().start).await?;
+        let cpu = match self.cpu(&pods).await {
+            Err(error) if uses_cpu && self.inventory.has(CPU) => return Err(error.into()),
+            cpu => cpu,
+        };
+        let no_usage = CpuUsage::default();
+        let usage = cpu.as_ref().unwrap_or(&no_usage);
+
+        if is_empty(&counts.desired) {
+            counts.desired = usage.pods(self.grid);
+            counts.current.clone_from(&counts.desired);
+            counts.ready = steps::or_else(counts.ready, &counts.desired);
+        }
+
+        let mut loads: Vec<Load> = Vec::new();
+        for metric in metrics() {
+            if !loads.iter().any(|it| it.metric.shares_load(metric)) {
+                loads.push(self.load(metric, usage).await?);
             }
         }
 
-        let bounds = [MIN, MAX].map(|series| self.queries.size(series));
-        let target = |metric| self.queries.value(TARGET, metric, metric.aim.label());
-        let queries: Vec<_> = bounds
-            .into_iter()
-            .chain(present.iter().map(target))
-            .collect();
-        for query in queries {
-            let column = self.ranges.column(&query, SETTINGS_EVERY).await?;
-            record.settings.push(column);
+        self.sidecars = self.native_sidecars().await?;
+        let mut amounts = self.amounts(&pods, usage).await?;
+        let mut throttled = None;
+        if !uses_cpu {
+            amounts.remove(&Amount::CpuLimit);
+        } else if amounts.contains_key(&Amount::CpuLimit)
+            || template.total(ResourceBound::Limit, "cpu").is_some()
+        {
+            throttled = Some(self.throttled().await?);
         }
 
-        self.add_pods(&mut record, template).await?;
-        Ok(record)
-    }
-
-    /// Returns a record with only the replica counts, and a column of the same scrapes for each of `queries`.
-    async fn counts_with(
-        &mut self,
-        mut queries: Vec<String>,
-    ) -> Result<(Record, Vec<Column>), QueryError> {
-        let [desired, current] = [DESIRED, CURRENT].map(|series| self.queries.size(series));
-
-        // Where the number of ready pods is not recorded, all replicas count as ready.
-        let ready = match self.queries.ready() {
-            Some(ready) => format!("{ready} or {current}"),
-            None => current.clone(),
-        };
-        queries.extend([ready, current, desired]);
-
-        let mut columns = self.ranges.together(&queries).await?;
         let record = Record {
-            grid: self.ranges.grid,
-            desired: columns.pop().unwrap_or_default(),
-            current: columns.pop().unwrap_or_default(),
-            ready: columns.pop().unwrap_or_default(),
-            settings: Vec::new(),
-            loads: Vec::new(),
-            amounts: Vec::new(),
-            throttled: None,
-            startups: Vec::new(),
+            grid: self.grid,
+            desired: counts.desired,
+            current: counts.current,
+            ready: counts.ready,
+            settings: self.settings(present).await?,
+            loads,
+            amounts,
+            throttled,
+            startups: pods.startups(),
         };
-        Ok((record, columns))
-    }
-
-    async fn add_pods(
-        &mut self,
-        record: &mut Record,
-        template: &AdmittedPod,
-    ) -> Result<(), QueryError> {
-        let mut has_limit = template.total(ResourceBound::Limit, "cpu").is_some();
-        let uses =
-            |source: &MetricType| record.loads.iter().any(|one| one.metric.source == *source);
-        for (which, source, part, resource) in [
-            (Amount::CpuRequest, MetricType::Cpu, "requests", "cpu"),
-            (Amount::CpuLimit, MetricType::Cpu, "limits", "cpu"),
-            (
-                Amount::MemoryRequest,
-                MetricType::Memory,
-                "requests",
-                "memory",
-            ),
-        ] {
-            // The cost of the pods depends on all requests.
-            if uses(&source) || part == "requests" {
-                let query = self.queries.amounts(part, resource);
-                let columns = self.ranges.columns(&query, PODS_EVERY).await?;
-                has_limit |= which == Amount::CpuLimit && !columns.is_empty();
-                record.amounts.push((which, columns));
-            }
-        }
-
-        if has_limit && uses(&MetricType::Cpu) {
-            let query = self.queries.throttled(PODS_EVERY.max(3 * record.grid.step));
-            record.throttled = Some(self.ranges.column(&query, PODS_EVERY).await?);
-        }
-
-        if self.inventory.has(CREATED) && self.inventory.has(READY_TIME) {
-            let query = self.queries.startups();
-            record.startups = self.ranges.firsts(&query, PODS_EVERY).await?;
-        }
-        Ok(())
+        Ok((record, Usage { pods, cpu }))
     }
 
     /// The load from cAdvisor if it has one, else from the status of the autoscaler.
-    async fn load(&mut self, metric: &Metric) -> Result<Load, Unread> {
+    async fn load(&mut self, metric: &Metric, cpu: &CpuUsage) -> Result<Load, Unread> {
         let container = &metric.container;
-        let step = self.ranges.grid.step;
-        let direct = match metric.source {
-            MetricType::Cpu => Some((CPU, self.queries.cpu(container, step, self.cpu_rate))),
-            MetricType::Memory => Some((MEMORY, self.queries.memory(container))),
-            _ => None,
+        let (series, mut values) = match metric.source {
+            MetricType::Cpu => (CPU, cpu.load(container, CpuRate::Latest)),
+            MetricType::Memory if self.inventory.has(MEMORY) => {
+                (MEMORY, self.memory_load(container).await?)
+            }
+            MetricType::Memory => (MEMORY, Column::new()),
+            _ => (STATUS, Column::new()),
         };
 
-        let mut values = match &direct {
-            Some((series, query)) if self.inventory.has(series) => self.fine(query).await?,
-            _ => Vec::new(),
-        };
-        if is_empty(&values) {
-            values = self.of_status(metric).await?;
+        let has_counters = series == CPU && !is_empty(&values);
+        if is_empty(&values) && self.subject.has_autoscaler() {
+            values = self.load_of_status(metric).await?;
         }
 
         if is_empty(&values) {
-            let series = direct.map_or(STATUS, |(series, _)| series);
-            let advice = if self.inventory.has(series) {
+            let advice = if !self.inventory.has(series) {
+                remedy(series)
+            } else if self.subject.has_autoscaler() {
                 "check with `flyball explain` that the autoscaler gets this metric"
             } else {
-                remedy(series)
+                "check that the workload had ready pods in this time"
             };
             let why = format!("Prometheus has no {series} for {}: {advice}", metric.name);
             return Err(Unread::Missing(why));
         }
 
-        let metric = metric.clone();
-        Ok(Load { metric, values })
+        Ok(Load {
+            metric: metric.clone(),
+            values,
+            smoothed: has_counters.then(|| cpu.load(container, CpuRate::Smoothed)),
+        })
     }
 
-    /// The status has an average for utilization targets, too.
-    async fn of_status(&mut self, metric: &Metric) -> Result<Column, QueryError> {
-        let aim = match metric.aim {
-            Aim::Value => Aim::Value,
-            _ => Aim::Average,
-        };
-        let query = self.queries.value(STATUS, metric, aim.label());
-        if aim == Aim::Value || metric.source == MetricType::Memory {
-            return self.fine(&query).await;
+    /// A few values that hardly ever are the same in two clusters. They leave out the end, where late samples can still arrive.
+    pub(crate) async fn fingerprint(&mut self) -> Result<String, QueryError> {
+        let selectors = [
+            self.queries.wanted(),
+            Some(self.queries.of_containers(CPU, "")),
+        ];
+        let need = Need::Highest(FIVE_MINUTES);
+
+        let mut values = Vec::new();
+        for index in 0..FINGERPRINT_TIMES {
+            let at = self.grid.time(self.grid.count * index / FINGERPRINT_TIMES);
+            let end = at - at % FIVE_MINUTES;
+            for selector in selectors.iter().flatten() {
+                let series = self.samples.read(selector, end - 1..end, need).await?;
+                let points = series.iter().flat_map(|it| &it.points);
+                values.push(points.map(|it| it.1).reduce(f64::max));
+            }
         }
-
-        // An average only fits the pods of its own scrape.
-        let replicas = self
-            .queries
-            .replicas()
-            .unwrap_or_else(|| self.queries.size(CURRENT));
-        let (record, mut columns) = self.counts_with(vec![replicas, query]).await?;
-        let mut values = columns.pop().unwrap_or_default();
-
-        let pods = match metric.source {
-            MetricType::Cpu => record.sampled(0),
-            MetricType::Pods => record.sampled(record.grid.steps(NEW_POD)),
-            _ => record.existing(&columns[0]),
-        };
-        let both = values.iter_mut().zip(pods);
-        both.for_each(|(value, pods)| *value *= pods);
-        Ok(values)
+        Ok(format!("{values:?}"))
     }
 
-    /// A value for each step.
-    async fn fine(&mut self, query: &str) -> Result<Column, QueryError> {
-        self.ranges.column(query, 0).await
+    /// The time of the replay, from the last multiple of five minutes before it.
+    const fn replayed(&self) -> Range<i64> {
+        let before = self.grid.start - 1;
+        before - before.rem_euclid(FIVE_MINUTES)..self.grid.end()
+    }
+
+    /// The two weeks that end with the replay. They begin at a full hour, so that a run a minute later gives the same sizes.
+    const fn two_weeks(&self) -> Range<i64> {
+        self.hours().start - HOUR..self.grid.end()
+    }
+
+    /// The end of each of their hours.
+    const fn hours(&self) -> Grid {
+        let last = (self.grid.end() + HOUR - 1) / HOUR;
+        Grid {
+            start: (last + 1 - RECORD_HOURS as i64) * HOUR,
+            step: HOUR,
+            count: RECORD_HOURS,
+        }
+    }
+
+    /// The end of each of their whole five minutes.
+    const fn weeks(&self) -> Grid {
+        let time = self.two_weeks();
+        Grid {
+            start: time.start + STEP_SECONDS,
+            step: STEP_SECONDS,
+            count: ((time.end - time.start) / STEP_SECONDS) as usize,
+        }
     }
 }
 
-impl Record {
-    /// The pods that an average of the status covers, if a pod only has the metric once it has been ready for so many steps.
-    fn sampled(&self, steps: usize) -> Column {
-        let pods = |step: usize| {
-            let ready = self.ready[step.saturating_sub(steps)..=step].iter();
-            // `min` ignores NaN.
-            ready.copied().fold(self.current[step], f64::min)
-        };
-        (0..self.ready.len()).map(pods).collect()
-    }
-
-    /// The pods by which the controller has divided an External or Object metric: the target's `status.replicas` at the sync, which
-    /// includes the surge of a rollout. `replicas` were scraped after that sync, so they may already have followed its decision.
-    fn existing(&self, replicas: &[f64]) -> Column {
-        let steps = self.current.iter().zip(&self.desired).zip(replicas);
-        let pods = |((current, desired), replicas): ((&f64, &f64), &f64)| {
-            let expected = replicas
-                .max(current.min(*desired))
-                .min(current.max(*desired));
-            let surge = replicas - expected;
-            current + if surge.is_nan() { 0.0 } else { surge }
-        };
-        steps.map(pods).collect()
-    }
+/// A time in parts of a day.
+fn days(time: Range<i64>) -> impl Iterator<Item = Range<i64>> {
+    let end = time.end;
+    time.step_by(DAY as usize)
+        .map(move |start| start..end.min(start + DAY))
 }
 
 /// Whether a column has no value.
 pub(crate) fn is_empty(column: &[f64]) -> bool {
     column.iter().all(|value| value.is_nan())
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    fn record(current: &[f64], desired: &[f64], ready: &[f64]) -> Record {
-        Record {
-            grid: Grid {
-                start: 0,
-                step: 30,
-                count: current.len(),
-            },
-            desired: desired.into(),
-            current: current.into(),
-            ready: ready.into(),
-            settings: Vec::new(),
-            loads: Vec::new(),
-            amounts: Vec::new(),
-            throttled: None,
-            startups: Vec::new(),
-        }
-    }
-
-    #[test]
-    fn the_average_of_an_external_metric_covers_the_surge_but_not_a_later_scale_up() {
-        let record = record(&[4., 4., 8., 8., 8.], &[4., 8., 8., 6., 8.], &[]);
-        let replicas = [5., 8., 7., 6., f64::NAN];
-        assert_eq!(record.existing(&replicas), vec![5., 4., 7., 8., 8.]);
-    }
-
-    #[test]
-    fn the_average_of_a_pods_metric_does_not_cover_pods_that_have_just_become_ready() {
-        let record = record(&[2., 4., 4., 4., 3.], &[], &[2., 4., 4., 4., 4.]);
-        assert_eq!(record.sampled(2), vec![2., 2., 2., 4., 3.]);
-    }
 }

@@ -21,14 +21,13 @@ use flyball_sim::figures::yardstick::Yardstick;
 use futures::{StreamExt as _, stream};
 use serde_json::Value;
 
-use crate::history::{HistoryReader, ends_the_run, fingerprint, inventory};
+use crate::history::{HistoryReader, Recorded, ends_the_run, fingerprint, inventory};
 use crate::judge::{Effort, Judge};
-use crate::metric::{Metric, MetricType};
 use crate::more_load::{Allocatable, Peak};
 use crate::queue::{GivenJobs, may_have_queue};
 use crate::read::Unread;
 use crate::read::missing::{Missing, missing};
-use crate::read::query::{CPU, CpuRate};
+use crate::read::query::CpuRate;
 use crate::resume::Finished;
 use crate::row::Judgement;
 use crate::subject::Subject;
@@ -315,34 +314,40 @@ impl HistoryReader {
         &self,
         subject: &Arc<Subject>,
     ) -> Result<Result<Row, NoRecord>, BacktestError> {
-        let quick = |judge: &Judge<'_>| judge.row(&Effort::Quick);
-        let first = self.judge(subject, CpuRate::Latest, quick).await?;
+        let work = |recorded: &Recorded, options: &Options| {
+            let quick = |judge: &Judge<'_>| judge.row(&Effort::Quick);
+            let first = recorded.judge(options, CpuRate::Latest, quick);
+            if first.judgement.outcome != Outcome::NoFit || !recorded.can_be_smoothed() {
+                return first;
+            }
 
-        let metrics = Metric::all(&subject.hpa).unwrap_or_default();
-        let reads_cpu =
-            self.inventory.has(CPU) && metrics.iter().any(|it| it.source == MetricType::Cpu);
-        let is_misfit = first
-            .as_ref()
-            .is_ok_and(|row| row.judgement.outcome == Outcome::NoFit);
-        if !(is_misfit && reads_cpu) {
-            return Ok(first);
-        }
-
-        Ok(match self.judge(subject, CpuRate::Smoothed, quick).await? {
-            Ok(row) if row.fit.is_some_and(|fit| fit.is_good()) => Ok(row),
-            Err(missing) if missing.is_failure => Err(missing),
-            _ => first,
-        })
+            match recorded.judge(options, CpuRate::Smoothed, quick) {
+                row if row.fit.is_some_and(|fit| fit.is_good()) => row,
+                _ => first,
+            }
+        };
+        self.with_record(subject, work).await
     }
 
-    /// Reads the past of a subject, and gives it to `work` on another thread. The inner error only concerns this subject.
+    /// Reads the past of a subject, and gives its judge to `work`.
     async fn judge<T: Send + 'static>(
         &self,
         subject: &Arc<Subject>,
         cpu_rate: CpuRate,
         work: impl FnOnce(&Judge<'_>) -> T + Send + 'static,
     ) -> Result<Result<T, NoRecord>, BacktestError> {
-        let recorded = match self.read(subject, cpu_rate).await {
+        let work =
+            move |recorded: &Recorded, options: &Options| recorded.judge(options, cpu_rate, work);
+        self.with_record(subject, work).await
+    }
+
+    /// Reads the past of a subject, and gives it to `work` on another thread. The inner error only concerns this subject.
+    async fn with_record<T: Send + 'static>(
+        &self,
+        subject: &Arc<Subject>,
+        work: impl FnOnce(&Recorded, &Options) -> T + Send + 'static,
+    ) -> Result<Result<T, NoRecord>, BacktestError> {
+        let recorded = match self.read(subject).await {
             Ok(recorded) => recorded,
             Err(Unread::Missing(why)) => {
                 return Ok(Err(NoRecord {
@@ -360,23 +365,33 @@ impl HistoryReader {
         };
 
         let options = self.options.clone();
-        let done = tokio::task::spawn_blocking(move || {
-            let jobs = recorded.jobs.as_ref();
-            work(&Judge {
-                subject: &recorded.subject,
-                past: &recorded.past,
-                workload: &recorded.workload,
-                proposed_workload: recorded.proposed_workload.as_ref(),
-                record: &recorded.record,
-                failed_query: recorded.failed_query.as_deref(),
-                jobs: jobs.map(Option::as_ref).map_err(String::as_str),
-                options: &options,
-                cpu_rate,
-            })
-        });
+        let done = tokio::task::spawn_blocking(move || work(&recorded, &options));
         Ok(done.await.map_err(|why| NoRecord {
             why: format!("its simulation has failed: {why}"),
             is_failure: true,
         }))
+    }
+}
+
+impl Recorded {
+    fn judge<T>(
+        &self,
+        options: &Options,
+        cpu_rate: CpuRate,
+        work: impl FnOnce(&Judge<'_>) -> T,
+    ) -> T {
+        let recorded = self.past(options, cpu_rate);
+        let jobs = recorded.jobs.as_ref();
+        work(&Judge {
+            subject: &self.subject,
+            past: &recorded.past,
+            workload: &self.workload,
+            proposed_workload: self.proposed_workload.as_ref(),
+            record: &recorded.record,
+            failed_query: self.failed_query.as_deref(),
+            jobs: jobs.map(Option::as_ref).map_err(String::as_str),
+            options,
+            cpu_rate,
+        })
     }
 }

@@ -9,7 +9,7 @@ use flyball_text::command_line::CommandLine;
 use flyball_text::words::harmless;
 
 use super::place::Place;
-use super::query::{DESIRED, STATEFUL_SET_READY};
+use super::query::{DEPLOYMENT_WANTED, DESIRED, STATEFUL_SET_READY};
 use super::range::{Ranges, unless_refused};
 use super::samples::{Labels, label};
 use crate::BacktestError;
@@ -18,7 +18,7 @@ use crate::BacktestError;
 /// so the others are only left out if the store refuses them.
 const OBJECTS: [(&str, &str); 3] = [
     (DESIRED, "horizontalpodautoscaler"),
-    ("kube_deployment_spec_replicas", "deployment"),
+    (DEPLOYMENT_WANTED, "deployment"),
     (STATEFUL_SET_READY, "statefulset"),
 ];
 

@@ -5,7 +5,10 @@ use std::collections::BTreeMap;
 
 use flyball_explain::report::past::scrape::{Scrape, Scrapes};
 
-use super::samples::{Labels, Samples};
+use super::samples::Labels;
+
+/// Unix milliseconds and values, by the labels of their series.
+pub(super) type Samples = BTreeMap<Labels, Vec<(i64, f64)>>;
 
 /// The labels that differ between the series of one scrape.
 const OWN_LABELS: [&str; 10] = [

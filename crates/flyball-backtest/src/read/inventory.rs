@@ -8,15 +8,16 @@ use super::clusters;
 use super::place::Place;
 use super::probe::{AbsentSeries, Probe};
 use super::query::{
-    CPU, CREATED, DESIRED, LAST_TERMINATED, LIMITS, MAX, MEMORY, MIN, POD_READY, PODS, READY,
-    READY_TIME, REQUESTS, SET_CREATED, STATUS, TARGET, UPDATED,
+    CACHE, CONTAINER_READY, CONTAINER_STARTED, CPU, CREATED, LAST_TERMINATED, LIMITS, MAX, MEMORY,
+    MIN, POD_READY, PODS, READY, READY_TIME, REQUESTS, RESTARTS, RSS, SET_CREATED, STATUS, TARGET,
+    UPDATED,
 };
 use super::range::unless_refused;
 use super::replicas::Replicas;
 use crate::BacktestError;
 
 /// The series that some stacks drop, and on which a query or a message depends.
-const ASKED: [&str; 16] = [
+const ASKED: [&str; 21] = [
     MIN,
     MAX,
     TARGET,
@@ -33,6 +34,11 @@ const ASKED: [&str; 16] = [
     CPU,
     MEMORY,
     LAST_TERMINATED,
+    CONTAINER_READY,
+    CONTAINER_STARTED,
+    RESTARTS,
+    RSS,
+    CACHE,
 ];
 
 #[derive(Clone, Debug)]
@@ -45,24 +51,25 @@ pub(crate) struct Inventory {
 }
 
 impl Inventory {
-    /// Fails unless Prometheus has the autoscalers of exactly one cluster with these `labels` in that `time`, which is in Unix seconds.
+    /// Fails unless Prometheus has one of the series of replica `counts`, for exactly one cluster with these `labels` in that `time`, which is in Unix seconds.
     /// It looks for series in `namespace` first, which costs less than the whole cluster.
     pub(crate) async fn take(
         client: &Prometheus,
         labels: &[(String, String)],
         namespace: &str,
+        counts: &[&'static str],
         time: Range<i64>,
     ) -> Result<Self, BacktestError> {
-        let probe = Probe::at_last_sample(client, labels, namespace, &time).await?;
+        let probe = Probe::at_last_sample(client, labels, namespace, counts, &time).await?;
         let place = probe.place().await?;
         clusters::refuse_several(probe.ranges_since(time.start), &place).await?;
 
-        let of_autoscalers = probe.interval(DESIRED).await?;
+        let of_counts = probe.interval(probe.counts).await?;
         let of_usage = unless_refused(probe.interval(CPU).await)?;
         Ok(Self {
             place,
             replicas: probe.replicas,
-            step: of_autoscalers.max(of_usage.unwrap_or_default()),
+            step: of_counts.max(of_usage.unwrap_or_default()),
             absent: probe.absent(&ASKED).await?,
         })
     }

@@ -8,16 +8,23 @@ use flyball_api::simulation::values::parse_counter;
 use flyball_client::prometheus::QueryError;
 use regex::Regex;
 
+use super::need::Need;
 use super::query::quoted;
-use super::range::Column;
-use super::{Reader, Unread, is_empty, names};
-use crate::subject::Subject;
-
-/// The seconds in which the samples of the counter are counted.
-const COUNTED: i64 = 600;
+use super::range::{Column, Grid};
+use super::samples::{Labels, SECOND_REPLICA, grouped, interval};
+use super::steps::{LOOKBACK, add, held, highest_of_copies};
+use super::{Reader, Unread, days, is_empty, names};
 
 /// The labels in which two copies of one series differ.
-const OF_COPIES: &str = "job,endpoint,service,prometheus,prometheus_replica,replica";
+const OF_COPIES: [&str; 7] = [
+    "job",
+    "endpoint",
+    "service",
+    "prometheus",
+    "prometheus_replica",
+    "replica",
+    SECOND_REPLICA,
+];
 
 /// A selector for a counter, such as `jobs_total{queue="mail"}`.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -88,12 +95,11 @@ impl Reader<'_> {
     pub(crate) async fn finished_jobs(
         &mut self,
         counter: &Counter,
-        subject: &Subject,
         scopes: &[Scope],
     ) -> Result<(Column, Scope), Unread> {
         let place = &self.inventory.place;
-        let namespace = place.with(&[("namespace", subject.namespace())]);
-        let (kind, name) = subject.target();
+        let namespace = place.with(&[("namespace", self.subject.namespace())]);
+        let (kind, name) = self.subject.target();
 
         for scope in scopes {
             let selector = counter.with(&match scope {
@@ -118,22 +124,48 @@ impl Reader<'_> {
 
     /// `increase` would estimate, but these are whole jobs. A restart or a new pod loses those of one step.
     async fn increases(&mut self, selector: &str) -> Result<Column, QueryError> {
-        let counts = format!("max(count_over_time({selector}[{COUNTED}s]))");
-        let counts = self.ranges.column(&counts, COUNTED / 2).await?;
-        let Some(most) = counts.into_iter().filter(|it| *it > 0.0).reduce(f64::max) else {
-            return Ok(Column::new());
-        };
+        let grid = self.grid;
+        let mut sums = grid.empty_column();
 
-        // If the counter has fewer samples than the replicas, its jobs are spread over several steps.
-        let step = self.ranges.grid.step;
-        let steps = (COUNTED as f64 / most / step as f64).round().max(1.0) as i64;
-        let earlier = format!("{selector} offset {}s", steps * step);
+        for day in days(self.replayed()) {
+            let time = day.start - 3 * LOOKBACK..grid.end().min(day.end + LOOKBACK);
+            let series = self.samples.read(selector, time, Need::Every).await?;
+            let longest = series.iter().max_by_key(|it| it.points.len());
+            let Some(interval) = longest.and_then(|it| interval(&it.points)) else {
+                continue;
+            };
 
-        let query = format!(
-            "sum(max without ({OF_COPIES}) (clamp_min({selector} - {earlier}, 0))) / {steps}"
-        );
-        self.fine(&query).await
+            // If the counter has fewer samples than the replicas, its jobs are spread over several steps.
+            let lag = (interval / grid.step as f64).round().max(1.0) as usize;
+            let earlier = Grid {
+                start: grid.start - lag as i64 * grid.step,
+                count: grid.count + lag,
+                ..grid
+            };
+            let steps = grid.within(&day);
+
+            for copies in grouped(&series, without_copy).values() {
+                let rises = copies.iter().flat_map(|it| {
+                    let values: Vec<_> =
+                        held(&it.points, earlier, steps.start..steps.end + lag).collect();
+                    let pairs = values.windows(lag + 1).map(|it| (it[0], it[lag]));
+                    let whole = pairs.filter(|(one, next)| next.0 - one.0 == lag);
+                    Vec::from_iter(whole.map(|(one, next)| (one.0, (next.1 - one.1).max(0.0))))
+                });
+                for (step, jobs) in highest_of_copies(rises) {
+                    add(&mut sums[step], jobs / lag as f64);
+                }
+            }
+        }
+        Ok(sums)
     }
+}
+
+fn without_copy(labels: &Labels) -> Vec<(&String, &String)> {
+    let own = labels
+        .iter()
+        .filter(|it| !OF_COPIES.contains(&it.0.as_str()));
+    own.collect()
 }
 
 #[cfg(test)]

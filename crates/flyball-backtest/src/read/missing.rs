@@ -4,12 +4,14 @@ use serde::Serialize;
 
 use super::inventory::Inventory;
 use super::query::{
-    CPU, CREATED, MAX, MEMORY, MIN, POD_READY, READY, READY_TIME, REQUESTS, STATUS, TARGET,
+    CONTAINER_READY, CPU, CREATED, MAX, MEMORY, MIN, POD_READY, READY, READY_TIME, REQUESTS,
+    STATUS, TARGET,
 };
 use crate::metric::{Metric, MetricType};
 use crate::subject::Subject;
 
 const NO_STARTUP: &str = "start-up times are those of the present pods, or follow from the probes";
+const ROUGH_STARTUP: &str = "start-up times are only known to within a scrape";
 
 /// The series that a backtest can do without, and what it does then.
 const OPTIONAL: [(&str, &str); 11] = [
@@ -37,7 +39,7 @@ pub(crate) struct Missing {
     pub remedy: &'static str,
 }
 
-/// Returns the series that these autoscalers need, and that Prometheus lacks.
+/// Returns the series that these workloads need, and that Prometheus lacks.
 pub(crate) fn missing(inventory: &Inventory, subjects: &[Subject]) -> Vec<Missing> {
     let proposals = subjects.iter().filter_map(|one| one.proposal.as_deref());
     let all = subjects.iter().chain(proposals);
@@ -54,12 +56,16 @@ pub(crate) fn missing(inventory: &Inventory, subjects: &[Subject]) -> Vec<Missin
         || memory && !inventory.has(MEMORY)
         || metrics.iter().any(|metric| !metric.is_resource());
 
+    let has_autoscalers = subjects.iter().any(Subject::has_autoscaler);
+    let has_readiness = inventory.has(POD_READY) || inventory.has(CONTAINER_READY);
+
     let is_needed = |series: &str| match series {
         CPU => cpu,
-        POD_READY => cpu && !lacks_cpu,
+        MIN | MAX | TARGET => has_autoscalers,
+        POD_READY => cpu && !lacks_cpu && !has_readiness && !inventory.has(READY_TIME),
         MEMORY => memory,
         REQUESTS => cpu || memory,
-        STATUS => needs_status,
+        STATUS => has_autoscalers && needs_status,
         READY => lacks_cpu || uses(MetricType::Pods),
         _ => true,
     };
@@ -69,7 +75,11 @@ pub(crate) fn missing(inventory: &Inventory, subjects: &[Subject]) -> Vec<Missin
         .filter(|(series, _)| is_needed(series) && !inventory.has(series))
         .map(|(series, effect)| Missing {
             series,
-            effect,
+            effect: match series {
+                READY_TIME if has_readiness => ROUGH_STARTUP,
+                CREATED if has_readiness && !inventory.has(READY_TIME) => ROUGH_STARTUP,
+                _ => effect,
+            },
             remedy: remedy(series),
         })
         .collect()

@@ -6,6 +6,7 @@
 use flyball_client::prometheus::Series;
 
 use super::query::quoted;
+use super::samples::{Labels, label};
 
 const EXPORTED_NAMESPACE: &str = "exported_namespace";
 
@@ -18,12 +19,12 @@ pub(crate) struct Place {
 }
 
 impl Place {
-    /// `autoscalers` are series of HPAs. If another scrape honours labels, that one is used.
-    pub(crate) fn new(cluster: &[(String, String)], autoscalers: &[Series]) -> Self {
-        let all_have = |label: &str| autoscalers.iter().all(|it| it.labels.contains_key(label));
-        let is_exported = !autoscalers.is_empty() && all_have(EXPORTED_NAMESPACE);
+    /// `objects` are series of HPAs or workloads. If another scrape honours labels, that one is used.
+    pub(crate) fn new(cluster: &[(String, String)], objects: &[Series]) -> Self {
+        let all_have = |label: &str| objects.iter().all(|it| it.labels.contains_key(label));
+        let is_exported = !objects.is_empty() && all_have(EXPORTED_NAMESPACE);
 
-        // An HPA has no pod or container, so these labels are the target's.
+        // Such an object has no pod or container, so these labels are the target's.
         let labels = ["namespace", "pod", "container"].into_iter();
         Self {
             cluster: cluster.to_vec(),
@@ -66,6 +67,20 @@ impl Place {
         } else {
             name.to_owned()
         }
+    }
+
+    /// The value of that label in a series.
+    pub(super) fn value<'l>(&self, labels: &'l Labels, name: &str) -> &'l str {
+        label(labels, &self.label(name))
+    }
+
+    /// The name and the uid of a series' pod. A new pod of a StatefulSet has the name of an old one, but not its uid.
+    pub(super) fn pod_and_uid<'l>(&self, labels: &'l Labels) -> (&'l str, &'l str) {
+        let uid = labels.get("exported_uid").map(String::as_str);
+        (
+            self.value(labels, "pod"),
+            uid.unwrap_or_else(|| label(labels, "uid")),
+        )
     }
 
     /// A query for series of kube-state-metrics, whose result has their own `pod` and `container`.

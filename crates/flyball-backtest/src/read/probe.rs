@@ -10,15 +10,13 @@ use super::query::{CURRENT, DESIRED};
 use super::range::{Grid, Ranges, unless_refused};
 use super::replicas::Replicas;
 use super::samples::label;
+use super::steps::LOOKBACK;
 use crate::BacktestError;
 
 /// The usual times between two scrapes, in seconds. Shorter ones show nothing that an autoscaler would see.
 const INTERVALS: [i64; 7] = [15, 20, 30, 45, 60, 120, 300];
 /// The seconds in which samples are counted.
 const COUNTED: i64 = 600;
-
-/// The seconds between two times at which the end of the record is looked for. Prometheus looks back as far.
-const LOOKBACK: i64 = 300;
 
 /// **Bound:** the steps of a query about the whole store.
 const STEPS_MAX: i64 = 48;
@@ -29,6 +27,8 @@ pub(super) struct Probe<'p> {
     pub(super) replicas: Replicas,
     /// The matchers to try, the cheapest first. The last are those of the whole cluster.
     places: [String; 3],
+    /// The series of replica counts that shows the time and the labels of the record.
+    pub(super) counts: &'static str,
     at: i64,
 }
 
@@ -41,29 +41,43 @@ pub(super) struct AbsentSeries {
 }
 
 impl<'p> Probe<'p> {
-    /// Returns a probe for the last time with a record, or for the end of `time` if there is none.
+    /// Returns a probe for the last time at which any of the series of replica `counts` is recorded, or for the end of `time` if there is none.
     pub(super) async fn at_last_sample(
         client: &'p Prometheus,
         labels: &'p [(String, String)],
         namespace: &str,
+        counts: &[&'static str],
         time: &Range<i64>,
     ) -> Result<Self, BacktestError> {
         let place = Place::new(labels, &[]);
         let [honoured, exported] = place.both_ways(namespace);
         let cluster = place.with(&[]);
 
-        let scraped = format!("max(timestamp({DESIRED}{{{cluster}}}))");
+        let scraped = counts
+            .iter()
+            .map(|it| format!("max(timestamp({it}{{{cluster}}}))"));
+        let scraped = scraped.collect::<Vec<_>>().join(" or ");
         let mut probe = Self {
             client,
             labels,
             replicas: Replicas::detect(client, &scraped, time.end).await?,
             places: [honoured, exported, cluster],
+            counts: counts[0],
             at: time.end,
         };
 
-        if let Some(at) = probe.last_sample(time.end - time.start).await? {
-            probe.at = at.min(time.end);
+        let mut latest = None;
+        for series in counts {
+            let at = probe.last_sample(series, time.end - time.start).await?;
+            if at > latest.map(|it| it + LOOKBACK) {
+                latest = at;
+                probe.counts = series;
+            }
+            if latest >= Some(time.end - LOOKBACK) {
+                break;
+            }
         }
+        probe.at = latest.map_or(time.end, |at| at.min(time.end));
         Ok(probe)
     }
 
@@ -76,9 +90,12 @@ impl<'p> Probe<'p> {
         let mut refused = Vec::new();
 
         for place in &self.places {
-            let found = match unless_refused(self.counts(&absent, place).await)? {
+            let found = match unless_refused(self.present(&absent, place).await)? {
                 Some(found) => found,
-                None => self.counts_one_by_one(&absent, place, &mut refused).await?,
+                None => {
+                    self.present_one_by_one(&absent, place, &mut refused)
+                        .await?
+                }
             };
 
             absent.retain(|series| {
@@ -98,7 +115,7 @@ impl<'p> Probe<'p> {
     }
 
     /// Returns a result for each of these series that the place has, with its name in the label `series`.
-    async fn counts(&self, names: &[&str], place: &str) -> Result<Vec<Series>, BacktestError> {
+    async fn present(&self, names: &[&str], place: &str) -> Result<Vec<Series>, BacktestError> {
         let counts = names.iter().map(|series| {
             format!(r#"label_replace(count({series}{{{place}}}),"series","{series}","","")"#)
         });
@@ -109,7 +126,7 @@ impl<'p> Probe<'p> {
     }
 
     /// Asks for each series by itself, and adds those that the store refuses to `refused`.
-    async fn counts_one_by_one(
+    async fn present_one_by_one(
         &self,
         names: &[&'static str],
         place: &str,
@@ -117,7 +134,7 @@ impl<'p> Probe<'p> {
     ) -> Result<Vec<Series>, BacktestError> {
         let mut found = Vec::new();
         for name in names.chunks(1) {
-            match unless_refused(self.counts(name, place).await)? {
+            match unless_refused(self.present(name, place).await)? {
                 Some(counts) => found.extend(counts),
                 None => refused.extend(name),
             }
@@ -157,9 +174,9 @@ impl<'p> Probe<'p> {
         Ok(Vec::new())
     }
 
-    /// The time of the last recorded replica count in the `length` seconds before the probe's time.
-    async fn last_sample(&self, length: i64) -> Result<Option<i64>, BacktestError> {
-        let found = self.ask(DESIRED, "max(timestamp(", "))").await?;
+    /// The time of the last sample of a series in the `length` seconds before the probe's time.
+    async fn last_sample(&self, series: &str, length: i64) -> Result<Option<i64>, BacktestError> {
+        let found = self.ask(series, "max(timestamp(", "))").await?;
         let mut last = found
             .first()
             .and_then(|it| it.points.first())
@@ -171,7 +188,7 @@ impl<'p> Probe<'p> {
                 step: LOOKBACK,
                 count: steps as usize,
             };
-            let query = format!("max(timestamp({DESIRED}{{{}}}))", self.places[2]);
+            let query = format!("max(timestamp({series}{{{}}}))", self.places[2]);
             let times = Ranges::new(self.client, self.replicas, grid)
                 .column(&query, 0)
                 .await?;
@@ -180,10 +197,11 @@ impl<'p> Probe<'p> {
         Ok(last.map(|at| at.ceil() as i64))
     }
 
-    /// Fails unless the replicas of autoscalers are recorded.
+    /// Fails unless replica counts are recorded.
     pub(super) async fn place(&self) -> Result<Place, BacktestError> {
         let mut found = Vec::new();
-        for series in [DESIRED, CURRENT] {
+        let current = (self.counts == DESIRED).then_some(CURRENT);
+        for series in [self.counts].into_iter().chain(current) {
             found = self.ask(series, "", "").await?;
             if found.is_empty() {
                 let place = harmless(&self.places[2]);

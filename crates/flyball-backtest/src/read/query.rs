@@ -1,7 +1,7 @@
-//! All PromQL of a backtest, and the selectors of a timeline. Names become quoted text, and never a part of the query's syntax.
+//! The selectors of a backtest and a timeline, and the PromQL that only a timeline sends. Names become quoted text, and never a part of the
+//! query's syntax.
 //!
-//! Each query removes duplicates with `max` before it adds anything, because a series is often recorded twice: by two replicas of
-//! kube-state-metrics, or by two jobs. The server adds up the pods, so that a workload is one series.
+//! That PromQL removes duplicates with `max` before it adds anything, because a series is often recorded twice.
 
 use super::names;
 use super::place::Place;
@@ -21,6 +21,8 @@ pub(crate) const TOLERANCE_DOWN: &str =
     "kube_horizontalpodautoscaler_spec_behavior_scale_down_tolerance";
 pub(crate) const KEDA_ACTIVE: &str = "keda_scaler_active";
 pub(crate) const KEDA_PAUSED: &str = "keda_scaled_object_paused";
+pub(crate) const DEPLOYMENT_WANTED: &str = "kube_deployment_spec_replicas";
+pub(crate) const STATEFUL_SET_WANTED: &str = "kube_statefulset_replicas";
 pub(crate) const READY: &str = "kube_deployment_status_replicas_ready";
 pub(crate) const PODS: &str = "kube_deployment_status_replicas";
 pub(crate) const UPDATED: &str = "kube_deployment_status_replicas_updated";
@@ -32,9 +34,14 @@ pub(crate) const REQUESTS: &str = "kube_pod_container_resource_requests";
 pub(crate) const CREATED: &str = "kube_pod_created";
 pub(crate) const READY_TIME: &str = "kube_pod_status_ready_time";
 pub(crate) const POD_READY: &str = "kube_pod_status_ready";
+pub(crate) const CONTAINER_READY: &str = "kube_pod_container_status_ready";
+pub(crate) const CONTAINER_STARTED: &str = "kube_pod_container_state_started";
+pub(crate) const RESTARTS: &str = "kube_pod_container_status_restarts_total";
 pub(crate) const PHASE: &str = "kube_pod_status_phase";
 pub(crate) const CPU: &str = "container_cpu_usage_seconds_total";
 pub(crate) const MEMORY: &str = "container_memory_working_set_bytes";
+pub(crate) const RSS: &str = "container_memory_rss";
+pub(crate) const CACHE: &str = "container_memory_cache";
 pub(crate) const PERIODS: &str = "container_cpu_cfs_periods_total";
 pub(crate) const THROTTLED: &str = "container_cpu_cfs_throttled_periods_total";
 pub(crate) const LAST_TERMINATED: &str = "kube_pod_container_status_last_terminated_reason";
@@ -66,7 +73,7 @@ impl CpuRate {
     }
 }
 
-/// The queries about one autoscaler.
+/// The selectors and queries about one workload and its autoscaler.
 pub(crate) struct Queries<'s> {
     subject: &'s Subject,
     place: &'s Place,
@@ -91,36 +98,39 @@ impl<'s> Queries<'s> {
         format!("max({})", self.of_hpa(series, ""))
     }
 
-    /// The target or the current value of a metric.
-    pub(crate) fn value(&self, series: &str, metric: &Metric, kind: &str) -> String {
-        let more = format!(
-            ",metric_name={},metric_target_type=\"{kind}\"",
-            quoted(&metric.name)
-        );
-        format!("max({})", self.of_hpa(series, &more))
+    /// The selector for the target of a metric.
+    pub(crate) fn of_metric(&self, series: &str, metric: &Metric) -> String {
+        let name = quoted(&metric.name);
+        let kind = metric.aim.label();
+        self.of_hpa(
+            series,
+            &format!(",metric_name={name},metric_target_type=\"{kind}\""),
+        )
     }
 
-    /// The ready pods of the target, or else its available ones. `None` if its kind has no such series.
-    pub(crate) fn ready(&self) -> Option<String> {
-        let [ready, available] = ["_ready", "_available"].map(|it| self.of_target(it));
-        Some(format!("{} or {}", ready?, available?))
+    /// The name of the series with the replicas that the workload should have; `None` if there is no such series for its kind.
+    pub(crate) fn wanted_series(&self) -> Option<String> {
+        if self.subject.has_autoscaler() {
+            Some(DESIRED.to_owned())
+        } else {
+            self.workload_series("spec_replicas")
+        }
     }
 
-    /// `status.replicas` of the target. `None` if its kind has no such series.
-    pub(crate) fn replicas(&self) -> Option<String> {
-        self.of_target("")
-    }
-
-    /// The cores that all pods use.
-    pub(crate) fn cpu(&self, container: &str, step: i64, rate: CpuRate) -> String {
-        format!("sum({})", self.cpu_of_started(container, step, rate))
+    /// The selector for that series.
+    pub(crate) fn wanted(&self) -> Option<String> {
+        if self.subject.has_autoscaler() {
+            Some(self.of_hpa(DESIRED, ""))
+        } else {
+            self.of_workload("spec_replicas")
+        }
     }
 
     /// What the status would have for a metric of CPU or memory: the usage of an average pod, or its utilization.
     pub(crate) fn computed_value(&self, metric: &Metric, step: i64) -> Option<String> {
         let container = &metric.container;
         let (resource, usage) = match metric.source {
-            MetricType::Cpu => ("cpu", self.cpu_of_started(container, step, CpuRate::Latest)),
+            MetricType::Cpu => ("cpu", self.cpu_of_started(container, step)),
             MetricType::Memory => ("memory", self.working_sets(container)),
             _ => return None,
         };
@@ -140,101 +150,19 @@ impl<'s> Queries<'s> {
     ///
     /// What a pod uses before it is first ready is no load, and the controller ignores it. It does count a pod that fails its
     /// readiness probe later. Upstream: `groupPods`, 1.37.2. A new pod of a StatefulSet has the name of an old one, but not its uid.
-    fn cpu_of_started(&self, container: &str, step: i64, rate: CpuRate) -> String {
-        let rates = self.cpu_rates(container, step, rate);
-        let unready = self.unready();
+    fn cpu_of_started(&self, container: &str, step: i64) -> String {
+        let counters = self.of_containers(CPU, container);
+        let window = CpuRate::Latest.window(step);
+        let rates = format!("max by (pod, container) (irate({counters}[{window}s]))");
+
         // The rate has the start in it for so long. A pod that became ready within this time was not ready before it.
-        let recent = match rate {
-            CpuRate::Latest => 2 * step,
-            CpuRate::Smoothed => rate.window(step),
-        };
+        let recent = 2 * step;
+        let unready = self.unready();
         let was_ready = format!("min_over_time({unready}{WAS_READY} offset {recent}s) == 0");
         let was_ready = self.with_own_labels(was_ready);
         let is_unready = self.with_own_labels(format!("max_over_time({unready}[{recent}s]) == 1"));
         let starting = format!("{is_unready} unless on (pod, uid) {was_ready}");
         format!("{rates} unless on (pod) ({starting})")
-    }
-
-    /// The part of the pods' CPU usage that is this container's.
-    pub(crate) fn cpu_share(&self, container: &str) -> String {
-        let [own, all] = [container, ""].map(|it| self.cpu_of_each_pod(it));
-        format!("sum({own}) / sum({all})")
-    }
-
-    /// The cores of this container in each pod, over ten minutes.
-    pub(crate) fn cpu_of_each_pod(&self, container: &str) -> String {
-        let series = self.of_containers(CPU, container);
-        format!("max by (pod, container) (rate({series}[10m]))")
-    }
-
-    fn cpu_rates(&self, container: &str, step: i64, rate: CpuRate) -> String {
-        let samples = format!(
-            "{}[{}s]",
-            self.of_containers(CPU, container),
-            rate.window(step)
-        );
-
-        match rate {
-            CpuRate::Latest => format!("max by (pod, container) (irate({samples}))"),
-            // The highest of two noisy copies would be too high.
-            CpuRate::Smoothed => format!("avg by (pod, container) (rate({samples}))"),
-        }
-    }
-
-    /// The bytes that an average pod uses.
-    pub(crate) fn memory(&self, container: &str) -> String {
-        format!("avg(sum by (pod) ({}))", self.working_sets(container))
-    }
-
-    /// The highest working set of each container in the last hour, with the labels that can name its node.
-    pub(crate) fn hourly_memory_peaks(&self) -> String {
-        let series = self.of_containers(MEMORY, "");
-        format!(
-            "max by (pod, container, id, {}) (max_over_time({series}[1h]))",
-            NODE_LABELS.join(", ")
-        )
-    }
-
-    /// The lowest one of a single container.
-    pub(crate) fn hourly_memory_lows(&self, container: &str, pod: &str, id: &str) -> String {
-        let namespace = self.subject.namespace();
-        let labels = [
-            ("namespace", namespace),
-            ("pod", pod),
-            ("container", container),
-            ("id", id),
-        ];
-        format!(
-            "min(min_over_time({MEMORY}{{{}}}[1h]))",
-            self.place.with(&labels)
-        )
-    }
-
-    /// For each container, 1 if its last end in any pod was an OOM kill.
-    pub(crate) fn hourly_oom_kills(&self) -> String {
-        let kills = format!(
-            "max_over_time({}[1h])",
-            self.of_pods(LAST_TERMINATED, ",reason=\"OOMKilled\"")
-        );
-        format!("max by (container) ({})", self.with_own_labels(kills))
-    }
-
-    /// The most replicas that the autoscaler has wanted in the last hour.
-    pub(crate) fn hourly_replicas(&self) -> String {
-        format!("max(max_over_time({}[1h]))", self.of_hpa(DESIRED, ""))
-    }
-
-    /// Cheap queries whose values hardly ever are the same in two clusters.
-    pub(crate) fn fingerprints(&self) -> [String; 2] {
-        [
-            self.size(DESIRED),
-            format!("max({})", self.of_containers(CPU, "")),
-        ]
-    }
-
-    /// A series of kube-state-metrics, once for each pod.
-    pub(crate) fn of_each_pod(&self, series: &str) -> String {
-        format!("max by (pod) ({})", self.by_pod(series, ""))
     }
 
     fn working_sets(&self, container: &str) -> String {
@@ -244,16 +172,7 @@ impl<'s> Queries<'s> {
         )
     }
 
-    /// The `requests` or `limits` of a resource for each container, including native sidecars. Only pods that serve count: an evicted
-    /// one keeps its series, with the amounts of an old version.
-    pub(crate) fn amounts(&self, part: &str, resource: &str) -> String {
-        let all = self.amounts_of_pods(part, resource, "");
-        let ended = self.by_pod(PHASE, ",phase=~\"Failed|Succeeded\"");
-        let unready = self.with_own_labels(self.unready());
-        format!("max by (container) (({all}) unless on (pod) ({ended} == 1 or {unready} == 1))")
-    }
-
-    /// The same for each pod. An empty `container` stands for all.
+    /// The `requests` or `limits` of a resource for each container, including native sidecars. An empty `container` stands for all.
     fn amounts_of_pods(&self, part: &str, resource: &str, container: &str) -> String {
         let mut matchers = format!(",resource=\"{resource}\"");
         if !container.is_empty() {
@@ -266,28 +185,8 @@ impl<'s> Queries<'s> {
         format!("{ordinary} or ({first} and on (pod, container) {sidecars})")
     }
 
-    /// The part of the periods in which the most throttled container was throttled, over `window` seconds.
-    pub(crate) fn throttled(&self, window: i64) -> String {
-        let [throttled, all] = [THROTTLED, PERIODS].map(|series| {
-            let series = self.of_containers(series, "");
-            format!("sum by (container) (max by (pod, container) (rate({series}[{window}s])))")
-        });
-        format!("max({throttled} / {all})")
-    }
-
-    /// For each pod, the seconds from its creation until it last became ready.
-    pub(crate) fn startups(&self) -> String {
-        let [ready, created] = [READY_TIME, CREATED].map(|series| self.by_pod(series, ""));
-        format!("max by (pod) ({ready}) - max by (pod) ({created})")
-    }
-
-    fn unready(&self) -> String {
+    pub(crate) fn unready(&self) -> String {
         self.of_pods(POD_READY, ",condition=\"false\"")
-    }
-
-    fn of_target(&self, which: &str) -> Option<String> {
-        let selector = self.of_workload(&format!("status_replicas{which}"))?;
-        Some(format!("max({selector})"))
     }
 
     /// The kind of the target, in lower case.
@@ -300,7 +199,7 @@ impl<'s> Queries<'s> {
         ready_series(self.subject)?;
 
         Some(match (self.kind().as_str(), field) {
-            ("statefulset", "spec_replicas") => "kube_statefulset_replicas".to_owned(),
+            ("statefulset", "spec_replicas") => STATEFUL_SET_WANTED.to_owned(),
             (kind, _) => format!("kube_{kind}_{field}"),
         })
     }
@@ -311,9 +210,12 @@ impl<'s> Queries<'s> {
     }
 
     pub(crate) fn of_workload_with(&self, field: &str, more: &str) -> Option<String> {
-        let series = self.workload_series(field)?;
+        Some(self.of_target(&self.workload_series(field)?, more))
+    }
+
+    pub(crate) fn of_target(&self, series: &str, more: &str) -> String {
         let (kind, name) = self.subject.target();
-        Some(self.of_objects(&series, &format!("{kind}={}{more}", quoted(name))))
+        self.of_objects(series, &format!("{kind}={}{more}", quoted(name)))
     }
 
     pub(crate) fn of_hpa(&self, series: &str, more: &str) -> String {
@@ -406,6 +308,16 @@ impl<'s> Queries<'s> {
             name => format!("container={}", quoted(name)),
         };
         format!("{series}{{{place},pod=~{},{containers}}}", self.pod_names())
+    }
+
+    /// The same for one container in some pods.
+    pub(crate) fn of_container_in(&self, series: &str, container: &str, pods: &[&str]) -> String {
+        let namespace = self.subject.namespace();
+        let place = self
+            .place
+            .with(&[("namespace", namespace), ("container", container)]);
+        let pods: Vec<_> = pods.iter().map(|it| names::literal(it.chars())).collect();
+        format!("{series}{{{place},pod=~{}}}", quoted(&pods.join("|")))
     }
 
     fn by_pod(&self, series: &str, more: &str) -> String {

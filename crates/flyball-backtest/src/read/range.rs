@@ -1,5 +1,5 @@
-//! Reads a query for the whole time of a backtest, in parts that get smaller when the server refuses them. It sends one request at
-//! a time.
+//! The steps of a time, and a reader of PromQL for them: for the inventory, and for a timeline's surveys. It reads in parts that get smaller
+//! when the server refuses them, and sends one request at a time.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
@@ -7,7 +7,8 @@ use std::ops::Range;
 use flyball_client::prometheus::{Prometheus, QueryError, Series};
 
 use super::replicas::Replicas;
-use super::samples::{Labels, SampleReader};
+use super::samples::Labels;
+use super::steps::{StepValue, highest_of_copies};
 use crate::BacktestError;
 
 /// **Bound:** the steps of one request. Servers refuse more than 11,000.
@@ -58,13 +59,57 @@ impl Grid {
         self.start + self.step * index as i64
     }
 
+    /// The time after its last step.
+    pub(crate) const fn end(self) -> i64 {
+        self.time(self.count)
+    }
+
+    pub(super) fn empty_column(self) -> Column {
+        vec![f64::NAN; self.count]
+    }
+
+    /// The first step at or after a time; `count` if there is none.
+    pub(super) fn first_from(self, at: f64) -> usize {
+        let steps = (at - self.start as f64) / self.step as f64;
+        (steps.ceil() as usize).min(self.count)
+    }
+
+    /// The steps after the start of a time, and up to its end.
+    pub(super) fn within(self, time: &Range<i64>) -> Range<usize> {
+        self.first_from((time.start + 1) as f64)..self.first_from((time.end + 1) as f64)
+    }
+
+    /// For each step that has one, the highest point of these series in the time that ends with it.
+    pub(super) fn highest<'s>(
+        self,
+        series: impl IntoIterator<Item = &'s Series>,
+    ) -> Vec<StepValue> {
+        highest_of_copies(self.at_steps(series))
+    }
+
+    /// The same with the lowest.
+    pub(super) fn lowest<'s>(self, series: impl IntoIterator<Item = &'s Series>) -> Vec<StepValue> {
+        let negated = |(step, value): StepValue| (step, -value);
+        let highest = highest_of_copies(self.at_steps(series).map(negated));
+        highest.into_iter().map(negated).collect()
+    }
+
+    fn at_steps<'s>(
+        self,
+        series: impl IntoIterator<Item = &'s Series>,
+    ) -> impl Iterator<Item = StepValue> {
+        let points = series.into_iter().flat_map(|it| &it.points);
+        let values = points.map(move |(at, value)| (self.first_from(*at), *value));
+        values.filter(move |(step, _)| *step < self.count)
+    }
+
     /// The number of steps in this time, at least one.
     pub(crate) fn steps(self, seconds: i64) -> usize {
         (seconds / self.step).max(1) as usize
     }
 }
 
-/// Reads the series of one workload.
+/// Evaluates queries at the steps of a grid.
 pub(crate) struct Ranges<'c> {
     client: &'c Prometheus,
     replicas: Replicas,
@@ -82,25 +127,6 @@ impl<'c> Ranges<'c> {
             grid,
             span,
         }
-    }
-
-    /// A reader of the same server for other times.
-    pub(super) const fn over(&self, grid: Grid) -> Self {
-        Self::new(self.client, self.replicas, grid)
-    }
-
-    /// The same for a query that is as heavy as the load's. If that had to be split into shorter ranges, this one is split alike.
-    pub(super) fn as_heavy_over(&self, grid: Grid) -> Self {
-        let mut ranges = self.over(grid);
-        if self.span < self.grid.count {
-            ranges.span = grid.steps(self.span as i64 * self.grid.step);
-        }
-        ranges
-    }
-
-    /// A reader of the raw samples in this time, which is in Unix seconds.
-    pub(super) fn samples(&self, time: Range<i64>) -> SampleReader<'c> {
-        SampleReader::new(self.client, self.replicas, time)
     }
 
     /// The only series of a query, evaluated about every `seconds`. A value holds until the next evaluation.
@@ -124,7 +150,7 @@ impl<'c> Ranges<'c> {
     }
 
     /// Like [`Self::column`], for a query with one label; the columns by its values.
-    pub(crate) async fn columns(
+    async fn columns(
         &mut self,
         query: &str,
         seconds: i64,
@@ -139,20 +165,6 @@ impl<'c> Ranges<'c> {
         };
         self.each(query, stride, take).await?;
         Ok(columns)
-    }
-
-    /// The first value of each series of a query with one label.
-    pub(crate) async fn firsts(
-        &mut self,
-        query: &str,
-        seconds: i64,
-    ) -> Result<Vec<f64>, QueryError> {
-        let mut firsts = BTreeMap::new();
-        let take = |labels: &Labels, _, value| {
-            firsts.entry(only_label(labels)).or_insert(value);
-        };
-        self.each(query, self.grid.steps(seconds), take).await?;
-        Ok(firsts.into_values().collect())
     }
 
     /// Calls `take` with labels, step and value of each usable point. The points that only a second replica has come later.
@@ -219,9 +231,16 @@ pub(super) fn unless_refused<T>(
     result: Result<T, impl Into<BacktestError>>,
 ) -> Result<Option<T>, BacktestError> {
     match result.map_err(Into::into) {
-        Err(BacktestError::Query(QueryError::Invalid(_))) => Ok(None),
-        Err(BacktestError::Query(QueryError::Failed(why))) if !is_outage(&why) => Ok(None),
+        Err(BacktestError::Query(error)) if is_refusal(&error) => Ok(None),
         result => result.map(Some),
+    }
+}
+
+pub(super) fn is_refusal(error: &QueryError) -> bool {
+    match error {
+        QueryError::Invalid(_) => true,
+        QueryError::Failed(why) => !is_outage(why),
+        _ => false,
     }
 }
 

@@ -70,7 +70,7 @@ pub async fn compare_with_cluster(
     // The series with a twin's name are those of an HPA.
     let hpas: Vec<_> = subjects
         .iter()
-        .filter(|one| one.hpa["apiVersion"] != TWIN)
+        .filter(|one| one.has_autoscaler() && one.hpa["apiVersion"] != TWIN)
         .collect();
     let stride = hpas.len().div_ceil(COMPARED_MAX).max(1);
     let chosen: Vec<_> = hpas.into_iter().step_by(stride).collect();

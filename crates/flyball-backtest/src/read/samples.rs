@@ -1,104 +1,205 @@
-//! Reads samples as they were scraped. A range query would repeat the last value of a failed metric for five minutes, unless the
-//! store has staleness markers.
+//! The one way to read recorded series: a selector, a time, and what is needed of it. No request has a join, a subquery or an aggregation.
+//!
+//! Staleness markers are left out, because the query API doesn't show them. It sends one request at a time.
 
 use std::collections::BTreeMap;
 use std::ops::Range;
 
 use flyball_client::prometheus::{Prometheus, QueryError, Series};
 
+use super::need::{Need, Point};
 use super::replicas::Replicas;
-use crate::BacktestError;
 
-/// **Bound:** the seconds of one request.
-const SPAN_MAX: i64 = 2 * 86_400;
-/// A request for so few seconds is not made smaller.
+/// **Bound:** the seconds of one query for every sample.
+const SAMPLES_SPAN_MAX: i64 = 2 * 86_400;
+/// **Bound:** the same for steps of five minutes or more. Azure refuses more than 32 days, and Prometheus more than 11,000 steps.
+const STEPS_SPAN_MAX: i64 = 31 * 86_400;
+/// A query for so few seconds is not made smaller.
 const SPAN_MIN: i64 = 300;
-/// **Bound:** the samples of one selector. Two copies of 35 days, with 20 series every 15 seconds, have 8 million.
-const SAMPLES_MAX: usize = 10_000_000;
+/// **Bound:** the points of one read. A day of 1,700 pods with two containers has as many, at one scrape in 15 seconds.
+const POINTS_MAX: usize = 20_000_000;
+
+/// The label of a series that only a second replica of Prometheus has returned. It is a copy of the one without that label.
+pub(super) const SECOND_REPLICA: &str = "__replica__";
 
 pub(super) type Labels = BTreeMap<String, String>;
-
-/// Unix milliseconds and values, by the labels of their series. A sample between two requests can appear twice.
-pub(super) type Samples = BTreeMap<Labels, Vec<(i64, f64)>>;
 
 pub(super) struct SampleReader<'c> {
     client: &'c Prometheus,
     replicas: Replicas,
-    /// In Unix seconds.
-    time: Range<i64>,
-    /// The seconds of a request. They get fewer when the server refuses one.
-    span: i64,
+    /// The seconds of a query for every sample, and of one for steps. They get fewer when the server refuses one.
+    spans: [i64; 2],
 }
 
 impl<'c> SampleReader<'c> {
-    pub(super) fn new(client: &'c Prometheus, replicas: Replicas, time: Range<i64>) -> Self {
-        let span = SPAN_MAX.min(time.end - time.start);
+    pub(super) const fn new(client: &'c Prometheus, replicas: Replicas) -> Self {
         Self {
             client,
             replicas,
-            time,
-            span,
+            spans: [SAMPLES_SPAN_MAX, STEPS_SPAN_MAX],
         }
     }
 
-    /// Returns all samples of a selector, or an error if any part of the time can't be read.
-    pub(super) async fn read(&mut self, selector: &str) -> Result<Samples, BacktestError> {
-        let mut samples = Samples::new();
-        let mut start = self.time.start;
+    /// Returns the series of a selector after the start of `time` and up to its end, which are in Unix seconds. Fails if any part can't be read.
+    ///
+    /// The first step is a whole one. The last ends with `time`, but has no rate unless it is whole. Only every sample has `__name__`.
+    pub(super) async fn read(
+        &mut self,
+        selector: &str,
+        time: Range<i64>,
+        need: Need,
+    ) -> Result<Vec<Series>, QueryError> {
+        let step = need.step().unwrap_or(1);
+        let mut start = time.start - time.start.rem_euclid(step);
+        let until = match need {
+            Need::Rate(_) => time.end - time.end.rem_euclid(step),
+            _ => time.end,
+        };
 
-        while start < self.time.end {
-            let end = self.time.end.min(start + self.span);
-            let query = format!("{selector}[{}s]", end - start);
-            let send = || self.client.instant(&query, Some(end));
-            let is_whole = |answer: &[Series]| answer.iter().any(|one| has_no_gap(one, start, end));
-            let answers = match self.replicas.ask(send, is_whole).await {
-                Err(QueryError::TooLarge(_) | QueryError::TimedOut(_)) if self.span > SPAN_MIN => {
-                    self.span /= 2;
-                    continue;
-                }
-                answers => answers?,
+        let mut found = Found::default();
+        while start < until {
+            let span = &mut self.spans[usize::from(need != Need::Every)];
+            let seconds = match (until - start).min(step.max(*span)) {
+                rest if rest < step => rest,
+                seconds => seconds - seconds % step,
             };
+            let part = start..start + seconds;
 
-            for (replica, answer) in answers.into_iter().enumerate() {
-                for mut series in answer {
-                    // The series of two replicas have the same labels, but they are two copies.
-                    series
-                        .labels
-                        .insert("__replica__".to_owned(), replica.to_string());
-
-                    let points = series.points.into_iter();
-                    let points = points.filter(|(_, value)| value.is_finite());
-                    let points = points.map(|(at, value)| ((at * 1000.0).round() as i64, value));
-                    samples.entry(series.labels).or_default().extend(points);
+            let send = || query(self.client, selector, &part, need);
+            let answers = self.replicas.ask(send, |it| is_whole(it, &part, need));
+            match answers.await {
+                Err(QueryError::TooLarge(_) | QueryError::TimedOut(_))
+                    if seconds > step.max(SPAN_MIN) =>
+                {
+                    *span = seconds / 2;
+                }
+                answers => {
+                    found.add(answers?, &part, need)?;
+                    start = part.end;
                 }
             }
-
-            if samples.values().map(Vec::len).sum::<usize>() > SAMPLES_MAX {
-                return Err(BacktestError::Series(format!(
-                    "the autoscaler has more than {SAMPLES_MAX} samples: choose a later time with --since"
-                )));
-            }
-            start = end;
         }
-        Ok(samples)
+        Ok(found.into_series())
     }
 }
 
-/// Whether no two scrapes in a row are missing between these times, which are in Unix seconds.
-fn has_no_gap(series: &Series, start: i64, end: i64) -> bool {
-    let scraped = series.points.iter().map(|(at, _)| *at);
-    let times: Vec<_> = [start as f64]
-        .into_iter()
-        .chain(scraped)
-        .chain([end as f64])
-        .collect();
+/// One request to the query API. A part of a step is asked for by itself: some stores cut off a range that reaches into the future.
+async fn query(
+    client: &Prometheus,
+    selector: &str,
+    time: &Range<i64>,
+    need: Need,
+) -> Result<Vec<Series>, QueryError> {
+    let seconds = time.end - time.start;
 
-    let mut pauses: Vec<_> = times.windows(2).map(|pair| pair[1] - pair[0]).collect();
-    pauses.sort_by(f64::total_cmp);
-    pauses.len() > 4 && pauses[pauses.len() - 1] <= 2.5 * pauses[pauses.len() / 2]
+    if let Some(step) = need.step().filter(|step| seconds >= *step) {
+        let query = need.query(selector, need.window());
+        let first = time.start + step;
+        client.range(&query, first, time.end, step).await
+    } else {
+        let query = need.query(selector, seconds);
+        client.instant(&query, Some(time.end)).await
+    }
+}
+
+/// The series of all parts so far.
+#[derive(Default)]
+struct Found {
+    series: BTreeMap<Labels, Vec<Point>>,
+    points: usize,
+}
+
+impl Found {
+    /// Adds the answer of each replica.
+    fn add(
+        &mut self,
+        answers: Vec<Vec<Series>>,
+        time: &Range<i64>,
+        need: Need,
+    ) -> Result<(), QueryError> {
+        let start = time.start as f64;
+
+        for (replica, answer) in answers.into_iter().enumerate() {
+            for mut series in answer {
+                if replica > 0 {
+                    let name = SECOND_REPLICA.to_owned();
+                    series.labels.insert(name, replica.to_string());
+                }
+                if need != Need::Every {
+                    series.labels.remove("__name__");
+                }
+
+                // Prometheus 2 also returns a sample at the very start.
+                let is_usable = |(at, value): &Point| *at > start && value.is_finite();
+                series.points.retain(is_usable);
+                self.points += series.points.len();
+
+                match self.series.entry(series.labels).or_default() {
+                    known if known.is_empty() => *known = series.points,
+                    known => known.extend(series.points),
+                }
+            }
+        }
+
+        if self.points > POINTS_MAX {
+            return Err(QueryError::TooLarge(format!(
+                "its series have more than {POINTS_MAX} samples: choose a later time with --since"
+            )));
+        }
+        Ok(())
+    }
+
+    /// Each has a point.
+    fn into_series(self) -> Vec<Series> {
+        let all = self.series.into_iter().filter(|(_, it)| !it.is_empty());
+        all.map(|(labels, points)| Series { labels, points })
+            .collect()
+    }
+}
+
+/// Whether the series together have each step, or never lack two scrapes in a row.
+fn is_whole(answer: &[Series], time: &Range<i64>, need: Need) -> bool {
+    let longest = answer.iter().max_by_key(|it| it.points.len());
+    let allowed = match need.step() {
+        Some(step) => Some(1.5 * step as f64),
+        None => longest.and_then(|it| interval(&it.points).map(|it| 2.5 * it)),
+    };
+
+    let points = answer.iter().flat_map(|it| &it.points);
+    let mut times: Vec<_> = points.map(|(at, _)| *at).collect();
+    let end = time.end + need.step().unwrap_or(0);
+    times.extend([time.start as f64, end as f64]);
+    times.sort_by(f64::total_cmp);
+
+    !answer.is_empty()
+        && allowed.is_some_and(|most| times.windows(2).all(|pair| pair[1] - pair[0] <= most))
+}
+
+/// The median seconds between two samples.
+pub(super) fn interval(samples: &[Point]) -> Option<f64> {
+    let mut pauses: Vec<_> = samples.windows(2).map(|it| it[1].0 - it[0].0).collect();
+    let middle = pauses.len().checked_sub(1)? / 2;
+    Some(*pauses.select_nth_unstable_by(middle, f64::total_cmp).1)
 }
 
 /// Returns the value of a label, which is empty if the series lacks it.
 pub(super) fn label<'l>(labels: &'l Labels, name: &str) -> &'l str {
     labels.get(name).map_or("", String::as_str)
+}
+
+/// The series by a key of their labels.
+pub(super) fn grouped<'s, K: Ord>(
+    series: &'s [Series],
+    key: impl Fn(&'s Labels) -> K,
+) -> BTreeMap<K, Vec<&'s Series>> {
+    let mut groups = BTreeMap::<_, Vec<_>>::new();
+    for one in series {
+        groups.entry(key(&one.labels)).or_default().push(one);
+    }
+    groups
+}
+
+/// The container and the pod of a series of cAdvisor.
+pub(super) fn container_and_pod(labels: &Labels) -> (&str, &str) {
+    (label(labels, "container"), label(labels, "pod"))
 }

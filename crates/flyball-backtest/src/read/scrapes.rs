@@ -8,25 +8,28 @@ mod nodes;
 use std::ops::Range;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
-use flyball_client::prometheus::{Prometheus, QueryError};
+use flyball_client::prometheus::{Prometheus, Series};
 use flyball_explain::report::past::PastQuestion;
 use flyball_explain::report::past::scrape::Scrapes;
 use flyball_explain::report::past::topic::Topic;
 
+use super::copies::Samples;
+use super::counts::read_together;
 use super::inventory::Inventory;
+use super::need::Need;
 use super::query::{
     CONDITION, CURRENT, DESIRED, KEDA_ACTIVE, KEDA_PAUSED, MAX, MIN, Queries, STATUS, TARGET,
     TOLERANCE_DOWN, TOLERANCE_UP,
 };
 use super::range::{Grid, Ranges, unless_refused};
-use super::samples::{SampleReader, Samples, label};
+use super::samples::SampleReader;
 use super::topics::{ROWS_MAX, TopicReader};
 use crate::BacktestError;
 use crate::subject::Subject;
 
 const OF_HPA: [&str; 9] = [
-    CURRENT,
     DESIRED,
+    CURRENT,
     MIN,
     MAX,
     TOLERANCE_UP,
@@ -62,7 +65,14 @@ impl ScrapeReader {
         question: &PastQuestion,
     ) -> Result<Self, BacktestError> {
         let namespace = &question.hpa.metadata.namespace;
-        let inventory = Inventory::take(&client, labels, namespace, needed_time(question)).await?;
+        let inventory = Inventory::take(
+            &client,
+            labels,
+            namespace,
+            &[DESIRED],
+            needed_time(question),
+        )
+        .await?;
 
         Ok(Self {
             client,
@@ -79,18 +89,24 @@ impl ScrapeReader {
         done: &AtomicUsize,
     ) -> Result<Scrapes, BacktestError> {
         let queries = Queries::new(subject, &self.inventory.place);
-        let mut reader =
-            SampleReader::new(&self.client, self.inventory.replicas, needed_time(question));
+        let mut reader = SampleReader::new(&self.client, self.inventory.replicas);
+        let time = needed_time(question);
 
-        let samples = of_hpa_and_workload(&mut reader, &queries).await?;
+        let mut names = Vec::from(OF_HPA.map(str::to_owned));
+        names.extend(
+            OF_WORKLOAD
+                .iter()
+                .filter_map(|it| queries.workload_series(it)),
+        );
+        let samples = in_millis(read_together(&mut reader, &queries, &names, time.clone()).await?);
         let mut scrapes = assemble::scrapes(samples, subject, &queries);
         if scrapes.missing.contains(&STATUS) {
-            let added = computed::add_values(&mut scrapes, self, subject, needed_time(question));
+            let added = computed::add_values(&mut scrapes, self, subject, time.clone());
             unless_refused(added.await)?;
         }
 
         if let Some(owner) = flyball_api::keda::owner(&question.hpa.metadata) {
-            let added = add_keda(&mut scrapes, &mut reader, &queries, owner).await;
+            let added = add_keda(&mut scrapes, &mut reader, &queries, owner, time).await;
             if unless_refused(added)?.is_none() {
                 scrapes.keda_active.clear();
                 scrapes.refused.push(Topic::InactiveTrigger);
@@ -117,53 +133,11 @@ const fn needed_time(question: &PastQuestion) -> Range<i64> {
     question.first_needed_ms() / 1000..question.until_ms / 1000
 }
 
-/// Reads all series in one request, so that they come from one replica of Prometheus.
-///
-/// Managed stores may refuse its pattern for the name, and a label of the scrape can hide series from it. Then each gets a request.
-async fn of_hpa_and_workload(
-    reader: &mut SampleReader<'_>,
-    queries: &Queries<'_>,
-) -> Result<Samples, BacktestError> {
-    let mut names = Vec::from(OF_HPA.map(str::to_owned));
-    names.extend(
-        OF_WORKLOAD
-            .iter()
-            .filter_map(|field| queries.workload_series(field)),
-    );
-
-    match reader.read(&queries.of_hpa_and_workload(&names)).await {
-        Ok(samples) if samples.keys().any(|one| label(one, "__name__") == DESIRED) => {
-            return Ok(samples);
-        }
-        Ok(_)
-        | Err(BacktestError::Query(
-            QueryError::Invalid(_) | QueryError::Failed(_) | QueryError::TooLarge(_),
-        )) => {}
-        Err(error) => return Err(error),
-    }
-
-    let mut selectors = Vec::from(OF_HPA.map(|series| match series {
-        CONDITION => queries.of_hpa(series, ",status=\"true\""),
-        _ => queries.of_hpa(series, ""),
-    }));
-    selectors.extend(
-        OF_WORKLOAD
-            .iter()
-            .filter_map(|field| queries.of_workload(field)),
-    );
-
-    let mut samples = Samples::new();
-    for selector in selectors {
-        let read = reader.read(&selector).await;
-
-        // The notes name the other series that have no samples.
-        if [CURRENT, DESIRED].iter().any(|it| selector.starts_with(it)) {
-            samples.extend(read?);
-        } else {
-            samples.extend(unless_refused(read)?.unwrap_or_default());
-        }
-    }
-    Ok(samples)
+fn in_millis(series: Vec<Series>) -> Samples {
+    let point = |(at, value): (f64, f64)| ((at * 1000.0).round() as i64, value);
+    let all = series.into_iter();
+    all.map(|it| (it.labels, it.points.into_iter().map(point).collect()))
+        .collect()
 }
 
 async fn add_keda(
@@ -171,6 +145,7 @@ async fn add_keda(
     reader: &mut SampleReader<'_>,
     queries: &Queries<'_>,
     name: &str,
+    time: Range<i64>,
 ) -> Result<(), BacktestError> {
     // KEDA reports these triggers as always active, but they can't scale up from zero.
     let can_activate = r#",metric!~"cpu|memory""#;
@@ -180,7 +155,8 @@ async fn add_keda(
         (KEDA_PAUSED, "", &mut scrapes.keda_paused),
     ] {
         for selector in queries.of_scaled_object(series, name, more) {
-            for (at_ms, value) in reader.read(&selector).await?.into_values().flatten() {
+            let series = reader.read(&selector, time.clone(), Need::Every).await?;
+            for (at_ms, value) in in_millis(series).into_values().flatten() {
                 *flags.entry(at_ms).or_default() |= value > 0.0;
             }
         }

@@ -5,12 +5,13 @@ use std::collections::BTreeMap;
 use flyball_explain::report::past::scrape::{Scrape, ScrapedMetric, Scrapes, TARGET_TYPES};
 use flyball_explain::report::past::topic::Topic;
 
+use crate::read::copies::Samples;
 use crate::read::copies::{Copies, count};
 use crate::read::query::{
     self, CONDITION, CURRENT, DESIRED, MAX, MIN, Queries, STATUS, TARGET, TOLERANCE_DOWN,
     TOLERANCE_UP,
 };
-use crate::read::samples::{Labels, Samples, label};
+use crate::read::samples::{Labels, label};
 use crate::subject::Subject;
 
 type Setter = fn(&mut Scrape, f64);

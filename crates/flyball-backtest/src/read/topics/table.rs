@@ -5,7 +5,7 @@ use flyball_explain::report::past::topic::Topic;
 
 use crate::read::inventory::Inventory;
 use crate::read::query::{
-    CPU, CURRENT, DESIRED, KEDA_ACTIVE, LIMITS, MEMORY, PHASE, PODS, Queries, REQUESTS,
+    CPU, CURRENT, DESIRED, KEDA_ACTIVE, LIMITS, MEMORY, PHASE, PODS, Queries, REQUESTS, RESTARTS,
     SET_CREATED, SET_OWNER, UPDATED,
 };
 
@@ -16,7 +16,6 @@ pub(super) const RECORDED: &str = "recorded";
 /// The number of rows, if all apply.
 pub(crate) const ROWS_MAX: usize = 11;
 
-const RESTARTS: &str = "kube_pod_container_status_restarts_total";
 const KEDA_ERRORS: &str = "keda_scaled_object_errors_total";
 const KEDA_VALUE: &str = "keda_scaler_metrics_value";
 /// It has two samples of cAdvisor, even with one scrape a minute.

@@ -96,7 +96,7 @@ fn a_partial_answer_gives_no_advice_and_fails_the_command() {
     let front = prometheus.front(|request| {
         let answer = request.pass_on("");
         let (_, body) = answer.split_once("\r\n\r\n{").unwrap();
-        let is_hit = request.path.contains("irate");
+        let is_hit = request.path.contains("query=container_cpu");
         let warning = if is_hit {
             r#""warnings":["store is down"],"#
         } else {
@@ -131,7 +131,7 @@ fn an_interrupted_run_only_keeps_its_finished_autoscalers_for_the_same_data() {
         let mut has_failed = false;
         let front = prometheus.front(move |request| {
             let is_about = |name| request.path.contains(&format!("%22{name}%22"));
-            let is_fingerprint = request.path.contains("max%28container_cpu");
+            let is_fingerprint = request.path.contains("max_over_time%28container_cpu");
 
             if is_fingerprint && has_failed && has_other_data {
                 response(

@@ -433,7 +433,10 @@ fn the_full_search_does_not_read_the_record_again() {
     let report = prometheus.report(&format!("{TODAY} --search-time 10m --prometheus {front}"));
     assert_eq!(row(&report, "idle")["searched"], true);
     assert_eq!(
-        paths.try_iter().filter(|it| it.contains("irate")).count(),
+        paths
+            .try_iter()
+            .filter(|it| it.contains("rate%28container_cpu"))
+            .count(),
         1
     );
 }
