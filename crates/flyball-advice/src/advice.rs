@@ -6,6 +6,7 @@ pub(crate) mod levers;
 mod lowest_load;
 pub(crate) mod maximum_outcome;
 pub(crate) mod notes;
+pub mod offer;
 mod outcome;
 mod queue_notes;
 pub mod sizes;
@@ -26,6 +27,7 @@ pub use self::levers::{Lever, note_on_levers};
 use self::lowest_load::PodsAtLowestLoad;
 use self::maximum_outcome::MaximumOutcome;
 use self::notes::Note;
+use self::offer::Offer;
 use self::outcome::Outcome;
 use self::sizes::Sizes;
 pub use self::surge::{Reaction, Surge};
@@ -105,6 +107,9 @@ pub struct Advice {
     /// The requests and bounds. No other field includes their effect.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub sizes: Option<Sizes>,
+    /// For a workload without an autoscaler, the HPA that it could get on top of those sizes.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub offer: Option<Offer>,
     /// The subjects that the input can't show, although a rule would check them for this change.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub not_checked: Vec<String>,
@@ -221,7 +226,8 @@ impl Advice {
         let today = &case.unchanged;
         let settings = &outcome.choice.settings;
         let (world, at) = case.loads().first();
-        let has_overload_goal = case.queue.is_none() && case.backlog.is_none();
+        let has_overload_goal =
+            today.has_autoscaler && case.queue.is_none() && case.backlog.is_none();
 
         let not_checked = outcome.choice.not_checked(case);
         let sizes = Sizes::new(case, &outcome.choice, &not_checked);
@@ -263,6 +269,7 @@ impl Advice {
             levers,
             pods_at_lowest_load: case.pods_at_lowest_load(settings),
             sizes,
+            offer: Offer::new(case, &outcome.choice.whole),
             not_checked,
             backlog: case.backlog.clone(),
             queue: case.queue_summary(settings),

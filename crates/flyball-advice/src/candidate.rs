@@ -34,6 +34,8 @@ pub(crate) struct Candidate {
     pub set: Fields,
     /// The autoscaler with those fields, or that of the proposal.
     pub autoscaler: Autoscaler,
+    /// Without one, the `autoscaler` only stands in for a fixed number of pods: that is its minimum and its maximum.
+    pub has_autoscaler: bool,
     /// The requests and limits of each container. The main one is first.
     pub containers: Vec<ContainerResources>,
     /// The manifests of a user, which can differ from today's in any way.
@@ -98,6 +100,11 @@ impl Candidate {
 
     pub(crate) fn scales_on(&self, resource: &'static str) -> bool {
         self.metrics_of(resource).next().is_some()
+    }
+
+    /// Whether more CPU usage adds pods.
+    pub(crate) fn has_cpu_target(&self) -> bool {
+        self.has_autoscaler && self.scales_on("cpu")
     }
 
     /// The CPU targets that are a percentage of the request.

@@ -1,4 +1,4 @@
-//! All that is known about one autoscaler: its workload, its record, its loads and the user's goal. Each caller builds one [`Case`], and
+//! All that is known about one workload: its autoscaler, its record, its loads and the user's goal. Each caller builds one [`Case`], and
 //! searches and rules read nothing else.
 
 pub mod backlog;
@@ -8,6 +8,7 @@ pub mod kept;
 pub mod queue;
 pub mod record;
 pub mod scenarios;
+mod use_of_load;
 
 use std::sync::{Arc, OnceLock};
 
@@ -18,6 +19,7 @@ use flyball_core::metric::Aim;
 use flyball_core::policy::Policy;
 use flyball_core::request::{PodLevel, RequestProblem};
 use flyball_manifest::scaled_workload::ScaledWorkload;
+use flyball_manifest::scaled_workload::container::WorkloadContainer;
 use flyball_scenario::scenario::keda::with_shared_minimum;
 use flyball_sim::figures;
 use flyball_sim::figures::capacity::{Basis, Burst, Capacity, Line};
@@ -32,6 +34,7 @@ use self::goal::Goal;
 use self::kept::FieldNames;
 use self::queue::SimulatedQueue;
 use self::record::Record;
+use self::record::container::ContainerRecord;
 use crate::candidate::{Candidate, Fields, MAXIMUM, MINIMUM};
 use crate::error::{CaseError, TuneError};
 use crate::evaluate::{Evaluator, Measured};
@@ -40,7 +43,7 @@ use crate::load::{Load, Loads};
 use crate::propose::sizes::Choice;
 use crate::selection::find;
 
-/// One autoscaler with its workload, and the loads on which candidates are chosen and judged.
+/// One workload with its autoscaler, and the loads on which candidates are chosen and judged.
 #[derive(Debug)]
 pub struct Case {
     pub(crate) goal: Goal,
@@ -63,6 +66,8 @@ pub struct Case {
     pub(crate) is_paused: bool,
     /// Whether the load was measured on pods at their CPU limit.
     pub(crate) is_at_limit: bool,
+    /// Whether the CPU use of single pods is recorded. Otherwise the record has the load, shared evenly.
+    pub(crate) knows_single_pods: bool,
     /// Today's settings with the maximum that they need. The search for other fields begins there.
     pub(crate) baseline: OnceLock<Candidate>,
     /// The whole advice, if a proposal has to be compared with it.
@@ -116,7 +121,10 @@ impl Case {
         let backlog = given
             .iter()
             .find_map(|(world, at)| FixedBacklog::of(world, *at));
-        goal.wants_settings &= backlog.is_none();
+        goal.wants_settings &= backlog.is_none() && workload.has_autoscaler();
+        goal.fixed_by_others.extend(kept::of_annotations(&workload));
+        goal.fixed
+            .extend(goal.fixed_by_others.iter().map(|(path, _)| path.clone()));
         for (index, _) in backlog::curves_of_kind(world, *at, MetricKind::Backlog) {
             goal.unknown.push(format!("spec.metrics[{index}]"));
         }
@@ -141,13 +149,18 @@ impl Case {
         let unchanged = Candidate {
             set: Fields::new(),
             autoscaler: autoscaler.clone(),
+            has_autoscaler: workload.has_autoscaler(),
             containers: workload.resources(),
             proposal: None,
         };
-        let loads = Loads::new(worlds, &goal, compares_periods, queue.is_some())?;
+        let mut loads = Loads::new(worlds, &goal, compares_periods, queue.is_some())?;
+        let cpu_use = record.container(&unchanged.main().name).cpu.read();
+        loads.earlier_peak = cpu_use
+            .map(|cpu| cpu.highest_total(i64::MAX) / cpu.highest_total(world.end.into()).max(1e-6));
         let evaluator = Evaluator::new(loads, unchanged.clone(), &record, &goal.yardstick);
 
-        Ok(Self {
+        let case = Self {
+            knows_single_pods: cpu_use.is_some(),
             today: evaluator.run(&unchanged, Load::Recorded).usage.clone(),
             knobs: knobs(autoscaler, room),
             kinds: backlog::kinds(autoscaler),
@@ -165,7 +178,8 @@ impl Case {
             backlog,
             queue,
             is_at_limit,
-        })
+        };
+        Ok(case.with_use_of_load())
     }
 
     /// Today's autoscaler, with defaults.
@@ -209,9 +223,8 @@ impl Case {
     pub(crate) fn candidate(&self, set: Fields) -> Candidate {
         Candidate {
             autoscaler: self.unchanged.autoscaler.with(self.hpa_with(&set)),
-            containers: self.unchanged.containers.clone(),
-            proposal: None,
             set,
+            ..self.unchanged.clone()
         }
     }
 
@@ -288,6 +301,19 @@ impl Case {
     pub(crate) fn simulated_target<'c>(&'c self, candidate: &'c Candidate) -> &'c Workload {
         let (world, at) = self.evaluator.loads_of(candidate).first();
         &world.workloads[world.autoscalers[at].target]
+    }
+
+    /// The containers whose resources advice can change: those of the template, with the main one first.
+    pub(crate) fn declared_containers(&self) -> impl Iterator<Item = &WorkloadContainer> {
+        self.workload
+            .containers
+            .iter()
+            .filter(|container| !container.is_injected)
+    }
+
+    /// The past of the main container.
+    pub(crate) fn main_record(&self) -> &ContainerRecord {
+        self.record.container(&self.unchanged.main().name)
     }
 
     /// Whether the load stays the same with other pods, as a backlog and retries don't.

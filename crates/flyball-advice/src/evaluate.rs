@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, PoisonError};
 
 use flyball_core::ratio::Band;
+use flyball_manifest::scaled_workload::container::ContainerResources;
 use flyball_sim::demand::Demand;
 use flyball_sim::figures::Figures;
 use flyball_sim::figures::mean::mean_figures;
@@ -11,13 +12,14 @@ use flyball_sim::figures::measured_cpu::AT_LIMIT;
 use flyball_sim::figures::request_usage::RequestUsage;
 use flyball_sim::figures::usage::Usage;
 use flyball_sim::figures::yardstick::Yardstick;
-use flyball_sim::number::{float, signed};
+use flyball_sim::number::{float, integer, signed};
 use flyball_sim::run::{self, Replay};
 use flyball_sim::timing::timings;
 use flyball_sim::world::{Container, World};
 use serde_json::json;
 
 use crate::candidate::{Candidate, reads};
+use crate::case::record::cpu_use::CpuUse;
 use crate::case::record::{Record, StartRecord};
 use crate::load::trial::{Purpose, Resize, Trial};
 use crate::load::{ALMOST_A_DAY, Load, Loads};
@@ -30,6 +32,11 @@ pub(crate) struct Evaluator {
     start: Option<StartRecord>,
     /// The main container's part of the recorded CPU usage.
     main_share: Option<f64>,
+    /// The busiest pod as a multiple of the mean one.
+    imbalance: f64,
+    /// The highest CPU use of each sidecar, as a part of the main container's.
+    sidecar_shares: BTreeMap<String, f64>,
+    unexplained_pods: Option<f64>,
     known: KnownResults,
 }
 
@@ -45,7 +52,7 @@ pub(crate) struct Measured {
     pub chosen: Usage,
     /// The cost and the overload of the parts that are held out to judge its result.
     pub held_out: Usage,
-    /// The CPU usage against the main container's own request and limit.
+    /// The CPU usage of the busiest pod against the requests of its containers, and that of the mean pod against the main one's limit.
     pub main: RequestUsage,
     /// The lowest replica count; `None` if the load is empty.
     pub fewest_replicas: Option<i32>,
@@ -72,11 +79,26 @@ impl Evaluator {
         record: &Record,
         yardstick: &Yardstick,
     ) -> Self {
+        let main = record.container(&unchanged.main().name);
+        let share = |sidecar: &ContainerResources| {
+            let [own, main] = [record.container(&sidecar.name), main]
+                .map(|past| Some(past.cpu.read()?.highest(f64::INFINITY)));
+            Some((sidecar.name.clone(), own? / main?.max(1e-6)))
+        };
+
         Self {
             loads,
-            unchanged,
             yardstick: yardstick.clone(),
-            start: record.start.read().copied(),
+            start: main.start.read().copied(),
+            imbalance: main.cpu.read().map_or(1.0, CpuUse::imbalance),
+            sidecar_shares: unchanged
+                .containers
+                .iter()
+                .skip(1)
+                .filter_map(share)
+                .collect(),
+            unexplained_pods: record.unexplained_pods,
+            unchanged,
             main_share: record.main_share,
             known: Mutex::default(),
         }
@@ -94,7 +116,7 @@ impl Evaluator {
             .map_or(&self.known, |proposal| &proposal.known);
         let key = format!(
             "{load:?} {:?} {}",
-            self.resize(candidate),
+            self.differences(candidate),
             json!(candidate.set)
         );
 
@@ -137,7 +159,7 @@ impl Evaluator {
         let configure = |trial: &Trial| {
             let mut trial = trial.with(
                 &candidate.autoscaler.hpa,
-                self.resize(candidate),
+                &self.resizes(candidate),
                 &self.yardstick,
             );
             if let Some(seconds) = delay {
@@ -159,18 +181,48 @@ impl Evaluator {
             .map_or(&self.loads, |proposal| &proposal.loads)
     }
 
-    /// How the simulated pods differ from today's. A proposal has its own worlds. A smaller memory request is only accepted if its
-    /// target stays silent, and a higher limit reveals a load that no record has, so neither is simulated.
-    fn resize<'c>(&self, candidate: &'c Candidate) -> Option<Resize<'c>> {
-        let new = candidate.main();
-        let today = self.unchanged.main();
-        let resize = Resize {
+    /// How the requests differ from today's, as far as a replay can tell. A proposal has its own worlds. A smaller memory request is only
+    /// accepted if its target stays silent, and a higher limit reveals a load that no record has, so neither is simulated.
+    fn differences<'c>(&self, candidate: &'c Candidate) -> Vec<Resize<'c>> {
+        let [reads_cpu, reads_memory] =
+            ["cpu", "memory"].map(|resource| i64::from(candidate.scales_on(resource)));
+        let pairs = candidate
+            .containers
+            .iter()
+            .zip(&self.unchanged.containers)
+            .filter(|_| candidate.proposal.is_none());
+
+        let all = pairs.map(|(new, today)| Resize {
             container: &new.name,
-            cpu_milli: new.cpu_request - today.cpu_request,
-            memory_bytes: (new.memory_request - today.memory_request).max(0),
-        };
-        (candidate.proposal.is_none() && (resize.cpu_milli != 0 || resize.memory_bytes != 0))
-            .then_some(resize)
+            cpu_milli: reads_cpu * (new.cpu_request - today.cpu_request),
+            memory_bytes: reads_memory * (new.memory_request - today.memory_request).max(0),
+        });
+        all.filter(|resize| resize.cpu_milli != 0 || resize.memory_bytes != 0)
+            .collect()
+    }
+
+    /// Those that the simulated pods get. If a metric names a container, a backtest only simulates that one.
+    fn resizes<'c>(&self, candidate: &'c Candidate) -> Vec<Resize<'c>> {
+        let mut resizes = self.differences(candidate);
+        if let Some(named) = candidate
+            .metrics_of("cpu")
+            .find_map(|metric| metric.container())
+        {
+            resizes.retain(|resize| *resize.container == **named);
+        }
+        resizes
+    }
+
+    /// The use of the main container at which it, or a sidecar before it, reaches its CPU request.
+    fn carried_milli(&self, candidate: &Candidate) -> f64 {
+        let sidecars = candidate
+            .containers
+            .iter()
+            .filter(|container| container.cpu_request > 0);
+        let carried = sidecars.filter_map(|sidecar| {
+            Some(float(sidecar.cpu_request) / self.sidecar_shares.get(&sidecar.name)?)
+        });
+        carried.fold(float(candidate.main().cpu_request), f64::min)
     }
 
     /// The seconds by which a start takes longer if it only gets the CPU request; `None` if that is less than one.
@@ -214,6 +266,12 @@ impl Evaluator {
                 measured.main = self.main_usage(candidate, &trial, &replays[0]);
             }
         }
+
+        let is_scaled_as_today = candidate.has_autoscaler == self.unchanged.has_autoscaler
+            && candidate.minimum() == self.unchanged.minimum();
+        if let Some(pods) = self.unexplained_pods.filter(|_| is_scaled_as_today) {
+            measured.usage.pod_seconds = integer(pods * float(measured.usage.seconds));
+        }
         measured
     }
 
@@ -237,7 +295,7 @@ impl Evaluator {
             world,
             *at,
             replay,
-            request_factor * float(main.cpu_request),
+            request_factor * self.carried_milli(candidate) / self.imbalance,
             recorded_factor.unwrap_or(assumed_factor) * limit,
         )
     }

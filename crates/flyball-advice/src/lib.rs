@@ -57,6 +57,7 @@ pub mod review;
 pub mod rules;
 mod seeds;
 pub mod selection;
+pub mod sized_value;
 pub mod text;
 
 pub use candidate::Fields;

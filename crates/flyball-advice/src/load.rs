@@ -39,6 +39,11 @@ const BEFORE: Second = 600;
 /// [`Load::WithReserve`] is this many times the given load.
 pub(crate) const RESERVE_FACTOR: f64 = 1.2;
 
+/// The one standard for sizes: the pods hold this many times their load.
+pub(crate) const HELD_LOAD: f64 = 2.0;
+/// A cut has worn out if the pods no longer hold this many times their load.
+pub(crate) const WORN_LOAD: f64 = 1.5;
+
 /// What a candidate is replayed on.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Load {
@@ -50,8 +55,10 @@ pub(crate) enum Load {
     WithReserve,
     /// The given load on crowded nodes, where a starting pod gets no more CPU than it requests.
     Crowded,
-    /// Twice the load on crowded nodes.
+    /// Twice the highest load of the record, on crowded nodes.
     Doubled,
+    /// The same with one and a half times that load.
+    HalfMore,
     /// The given load on crowded nodes, if each pod uses by itself what today's pods use at their lowest.
     AllIdle,
     /// The given load, if the autoscaler had no memory metric.
@@ -73,9 +80,12 @@ pub(crate) struct Loads {
     varied: Vec<Trial>,
     with_reserve: OnceLock<Vec<Trial>>,
     doubled: OnceLock<Vec<Trial>>,
+    half_more: OnceLock<Vec<Trial>>,
     all_idle: OnceLock<Vec<Trial>>,
     redrawn_jobs: OnceLock<Vec<Trial>>,
     doubled_jobs: OnceLock<Vec<Trial>>,
+    /// The highest load of the whole record, as a multiple of that of the replayed time.
+    pub earlier_peak: Option<f64>,
     /// What the held-out parts are, in words.
     pub judged_on: String,
     /// Whether each load is judged on real days.
@@ -143,9 +153,10 @@ impl Loads {
     }
 
     /// The loads of a proposal, which has one world.
-    pub(crate) fn of_trial(trial: Trial) -> Self {
+    pub(crate) fn of_proposal(&self, trial: Trial) -> Self {
         Self {
             given: vec![trial],
+            earlier_peak: self.earlier_peak,
             ..Self::default()
         }
     }
@@ -157,6 +168,10 @@ impl Loads {
         todays_replay: impl Fn() -> Replay,
     ) -> Cow<'_, [Trial]> {
         let each = |change: &dyn Fn(&Trial) -> Trial| self.given.iter().map(change).collect();
+        let times = |factor: f64| {
+            let factor = factor * self.earlier_peak.unwrap_or(1.0);
+            each(&|trial| trial.with_world(trial.world.with_load_times(factor)))
+        };
         let all_idle = |trial: &Trial| {
             let mut world = trial.world.clone();
             make_lowest_usage_idle(&mut world, trial.at, &todays_replay(), BEFORE);
@@ -169,9 +184,8 @@ impl Loads {
             Load::WithReserve => self.with_reserve.get_or_init(|| {
                 each(&|trial| trial.with_loads(|table| table.times(RESERVE_FACTOR)))
             }),
-            Load::Doubled => self
-                .doubled
-                .get_or_init(|| each(&|trial| trial.with_world(trial.world.with_load_times(2.0)))),
+            Load::Doubled => self.doubled.get_or_init(|| times(HELD_LOAD)),
+            Load::HalfMore => self.half_more.get_or_init(|| times(WORN_LOAD)),
             Load::AllIdle => self.all_idle.get_or_init(|| each(&all_idle)),
             Load::Surge => std::slice::from_ref(self.busiest()),
             Load::Jobs(JobLoad::Redrawn(_)) => redrawn_jobs(),
@@ -237,14 +251,17 @@ impl Loads {
 impl Load {
     /// Whether a starting pod gets no more CPU than it requests.
     pub(crate) const fn is_crowded(self) -> bool {
-        matches!(self, Self::Crowded | Self::Doubled | Self::AllIdle)
+        matches!(
+            self,
+            Self::Crowded | Self::Doubled | Self::HalfMore | Self::AllIdle
+        )
     }
 
     /// Finishes a trial that has the settings and the pods of a candidate. It can become none, or several.
     pub(crate) fn apply(self, mut trial: Trial) -> Vec<Trial> {
         match self {
             Self::Recorded | Self::Varied | Self::WithReserve | Self::Crowded => {}
-            Self::Doubled | Self::AllIdle => trial.start_at_target(),
+            Self::Doubled | Self::HalfMore | Self::AllIdle => trial.start_at_target(),
             Self::WithoutMemoryMetric => invented::remove_memory_metrics(&mut trial),
             Self::Surge => return Vec::from_iter(invented::surge(&trial)),
             Self::Lowest => trial = invented::lowest(&trial),

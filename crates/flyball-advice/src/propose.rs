@@ -1,7 +1,9 @@
 //! The searches. They only propose candidates: `cost` ranks those, and the table in `rules` accepts them.
 //!
-//! A week's replay is too slow for a grid of all values. So `maximum` comes first, then `settings` or `queue`, and then `sizes`.
+//! A week's replay is too slow for a grid of all values. So `maximum` comes first, then `settings` or `queue`, and then `sizes`. A
+//! workload without an autoscaler only has `sizes`, and then `first_autoscaler`.
 
+pub(crate) mod first_autoscaler;
 pub(crate) mod maximum;
 pub(crate) mod queue;
 pub(crate) mod settings;

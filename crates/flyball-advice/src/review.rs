@@ -15,7 +15,6 @@ use crate::candidate::{Candidate, Fields, Proposal};
 use crate::case::Case;
 use crate::case::backlog::FixedBacklog;
 use crate::evaluate::KnownResults;
-use crate::load::Loads;
 use crate::load::trial::Trial;
 use crate::rules::change::Change;
 use crate::rules::finding::{Finding, Objection};
@@ -131,10 +130,11 @@ pub(crate) fn proposed_candidate(
     Ok(Candidate {
         set: Fields::new(),
         autoscaler,
+        has_autoscaler: workload.has_autoscaler(),
         containers: workload.resources(),
         proposal: Some(Arc::new(Proposal {
             workload,
-            loads: Loads::of_trial(trial),
+            loads: case.loads().of_proposal(trial),
             known: KnownResults::default(),
         })),
     })

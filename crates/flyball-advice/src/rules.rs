@@ -5,14 +5,16 @@
 //! To add a rule, write its check in the file for its subject, add its row here, and add its rows to `rules/tests.rs`.
 
 pub(crate) mod change;
+mod earlier_cuts;
 pub(crate) mod finding;
+mod first_autoscaler;
 pub(crate) mod hidden_load;
 pub(crate) mod limits_of_flags;
 pub(crate) mod memory;
 mod policies;
 pub(crate) mod queue;
 pub(crate) mod replicas;
-mod reserve;
+pub(crate) mod reserve;
 pub(crate) mod speed;
 pub(crate) mod start;
 pub(crate) mod steps;
@@ -30,7 +32,6 @@ use self::finding::Check;
 pub(crate) const KEPT: &str = "kept";
 pub(crate) const OTHER_MINIMUM: &str = "other-minimum";
 pub(crate) const SHORT_LOAD: &str = "short-load";
-pub(crate) const ABOVE_REQUEST: &str = "above-request";
 pub(crate) const TWICE_THE_LOAD: &str = "twice-the-load";
 
 /// The id of the rules that only say that a value is as low as it may be.
@@ -73,15 +74,19 @@ pub(crate) static RULES: &[Rule] = &[
     Rule::caution("guaranteed", "the QoS class Guaranteed", when::changes_resources, workload::check_guaranteed),
     Rule::caution("read-by-program", "programs that read their request", when::changes_resources, workload::check_read_by_program),
     Rule::caution("stateful-set", "StatefulSets", when::lowers_minimum, replicas::check_stateful_set),
+    Rule::caution("first-autoscaler", "workloads that suit no autoscaler", when::is_offer, first_autoscaler::check_suitable),
+    Rule::caution("unseen-autoscaler", "what can't be read", when::advises_less_cpu_for_fixed_pods, first_autoscaler::check_none_exists),
 
     // Whether the record can show what a change does.
-    Rule::caution("metric", "the kind of metric", when::advises_other_pods, usage_record::check_metric),
+    Rule::caution("metric", "the kind of metric", when::advises_other_replicas, usage_record::check_metric),
     Rule::caution("short-record", "too little history", when::advises_other_pods, usage_record::check_length),
-    Rule::caution("more-pods", "more pods than today's maximum", when::advises_less_cpu, replicas::check_room_for_more_pods),
-    Rule::caution("smallest-request", "nothing to save", when::lowers_cpu_request, start::check_smallest_request).with_id(NOTHING_TO_SAVE),
+    Rule::caution("more-pods", "more pods than today's maximum", when::may_need_more_pods, replicas::check_room_for_more_pods),
+    Rule::caution("smallest-request", "nothing to save", when::lowers_any_cpu, start::check_smallest_request).with_id(NOTHING_TO_SAVE),
+    Rule::caution("cpu-use", "nothing to save", when::takes_reserve, reserve::check_use).with_id(NOTHING_TO_SAVE),
     Rule::harm("cpu-limit", "pods at their CPU limit", "the real load may be higher", when::saves_by_load, hidden_load::check_cpu_limit),
     Rule::harm("missing-peak", "gaps in the record", "the record lacks its busiest hours", when::saves, hidden_load::check_gaps).with_replay(),
-    Rule::caution("recent-change", "a change in the last week", when::advises_a_cut, usage_record::check_recent_change),
+    Rule::caution("earlier-cut", "a cut in the last 90 days", when::advises_a_cut, earlier_cuts::check_waiting_time),
+    Rule::caution("recent-change", "a change in the last week", when::advises_less_than_today, usage_record::check_recent_change),
 
     // Less memory.
     Rule::harm("oom-kill", "OOM kills", "less memory after an OOM kill", when::lowers_any_memory, memory::check_oom_kills),
@@ -96,22 +101,20 @@ pub(crate) static RULES: &[Rule] = &[
     Rule::caution("availability", "drains, rollouts and zones", when::lowers_cpu_or_minimum, replicas::check_rollouts_and_zones),
     Rule::caution("jvm", "JVMs without a CPU limit", when::changes_resources, workload::check_jvm_processors),
     Rule::harm("start", "slow starts", "a start no longer fits its probes", when::may_fail_start, start::check_deadline),
-    Rule::caution("warm-up", "the warm-up of new pods", when::lowers_cpu_request, start::check_warm_up),
+    Rule::caution("warm-up", "the warm-up of new pods", when::lowers_cpu_target, start::check_warm_up),
     Rule::harm("request-above-limit", "limits", "a request is above its limit", when::changes_pods, policies::check_own_limits),
     Rule::harm("limit-range", "LimitRanges", "a LimitRange rejects the pods", when::may_break_limit_range, policies::check_limit_ranges),
     Rule::harm("quota", "quotas", "a quota is too small", when::may_exceed_quota, policies::check_quota),
     Rule::caution("shared-quota", "quotas", when::advises_resources, policies::check_shared_quota).with_id("quota"),
+    Rule::caution("node-size", "the size of nodes", when::advises_untried_size, policies::check_nodes),
 
     // What replays show about smaller, fewer or busier pods.
-    Rule::caution(ABOVE_REQUEST, "more overload", when::takes_reserve, reserve::check_above_request).with_id("overload").with_replay(),
-    Rule::caution("uneven-load", "one pod with much of the load", when::takes_reserve, reserve::check_busiest_pod).with_replay(),
-    Rule::caution("earlier-peak", "too little history", when::takes_reserve, reserve::check_earlier_peak).with_id("short-record").with_replay(),
-    Rule::caution("untried-pods", "more pods than today's maximum", when::advises_less_cpu, replicas::check_untried_pods).with_id("more-pods").with_replay(),
+    Rule::caution("untried-pods", "more pods than today's maximum", when::may_need_more_pods, replicas::check_untried_pods).with_id("more-pods").with_replay(),
     Rule::caution("memory-per-pod", "the memory of busier pods", when::may_have_busier_pods, memory::check_busier_pods).with_replay(),
     Rule::caution("memory-limit", "the memory of busier pods", when::advises_more_memory, memory::check_limit_of_fewer_pods).with_id("memory-per-pod").with_replay(),
     Rule::caution("memory-target", "memory targets", when::may_wake_memory_target, memory::check_target).with_replay(),
-    Rule::caution(TWICE_THE_LOAD, "overload with twice the load", when::takes_reserve, reserve::check_twice_the_load).with_replay(),
-    Rule::caution("idle-usage", "idle CPU usage", when::lowers_cpu_request, reserve::check_idle_usage).with_replay(),
+    Rule::caution(TWICE_THE_LOAD, "overload with twice the load", when::relies_on_new_pods, reserve::check_twice_the_load).with_replay(),
+    Rule::caution("idle-usage", "idle CPU usage", when::has_smaller_target, reserve::check_idle_usage).with_replay(),
     Rule::caution("request-alone", "a request that needs other settings", when::advises_more_cpu, steps::check_request_alone).with_replay(),
 
     // The limits that flags set.

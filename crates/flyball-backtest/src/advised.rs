@@ -3,7 +3,6 @@
 use flyball_advice::Fields;
 use flyball_advice::advice::sizes::Sizes;
 use flyball_advice::text::not_checked_sentence;
-use flyball_workloads::object::text;
 use serde_json::Value;
 
 use crate::cost::Cost;
@@ -16,7 +15,7 @@ use crate::{Outcome, Report, Row};
 pub struct Advised<'a> {
     /// `NAMESPACE/NAME`.
     pub title: String,
-    /// The HPA or the ScaledObject.
+    /// The HPA or the ScaledObject; null if it has neither.
     pub autoscaler: Value,
     /// Null if it is not known.
     pub workload: Value,
@@ -32,11 +31,12 @@ pub struct Advised<'a> {
 }
 
 impl Subject {
-    /// Its HPA or ScaledObject, and its workload or null. Both have their namespace.
+    /// Its HPA or ScaledObject, and its workload. Each is null, or has its namespace.
     pub fn objects(&self) -> [Value; 2] {
         let mut workload = Value::Null;
         if !self.workload.is_null() {
             workload = self.template.clone();
+            workload["metadata"] = self.metadata.clone();
             workload["spec"] = self.workload.clone();
         }
 
@@ -57,9 +57,7 @@ impl Report {
             .filter(|it| it.outcome() == Outcome::Change);
         let advised = changes.filter_map(|row| {
             let subject = subjects.iter().find(|it| {
-                it.namespace() == row.namespace
-                    && text(&it.manifest, "/kind") == row.kind
-                    && text(&it.manifest, "/metadata/name") == row.name
+                it.namespace() == row.namespace && it.kind_and_name() == [&row.kind, &row.name]
             })?;
             let [autoscaler, workload] = subject.objects();
             let sizes = row.new_sizes();
@@ -81,7 +79,7 @@ impl Report {
         advised.collect()
     }
 
-    /// The cost of all autoscalers if only these change, and the percentage that this saves.
+    /// The cost of all pods if only these change, and the percentage that this saves.
     pub fn cost_with(&self, changed: &[&Advised<'_>]) -> (Cost, f64) {
         let costs = self.rows().iter().filter_map(|row| {
             let cost = row.judgement.cost?;
@@ -89,7 +87,7 @@ impl Report {
             let after = if is_changed { cost.after } else { cost.before };
             Some(Cost { after, ..cost })
         });
-        let cost = costs.sum();
+        let cost = self.total.with_left_out(costs.sum());
         (cost, saved_percent(cost))
     }
 

@@ -44,7 +44,7 @@ impl Chart {
             recorded: averages(model.past, &model.past.desired),
             replayed: averages(model.past, replayed),
             changed: Line::new(),
-            utilization: Utilization::of(model),
+            utilization: Utilization::of(model).filter(|_| model.fixed_pods.is_none()),
         }
     }
 

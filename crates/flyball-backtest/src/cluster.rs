@@ -1,11 +1,13 @@
 //! What a backtest reads from the API server: autoscalers and workloads, the way to Prometheus, live pods, and the room on the nodes.
 //! It writes nothing.
 
+use std::collections::BTreeSet;
 use std::time::Duration;
 
 use flyball_api::autoscaling;
 use flyball_api::kinds::{self, Resource};
 use flyball_api::selector::LabelSelector;
+use flyball_api::simulation::annotations::KEEP;
 use flyball_api::simulation::kinds::{RECORDED_KINDS, SIMULATED_KINDS};
 use flyball_client::path::{collection, segment, with_query};
 use flyball_client::prometheus::{Prometheus, QueryError};
@@ -15,6 +17,7 @@ use flyball_cluster::controller_flags::controller_flags;
 use flyball_cluster::list;
 use flyball_cluster::quota_pods::QuotaPods;
 use flyball_cluster::zones::note_zones;
+use flyball_explain::input::unread::unread_resource;
 use flyball_hpa::shown::status_manager;
 use flyball_manifest::scaled_workload::jvm::config_maps_with_variables;
 use flyball_workloads::load::curve::{UNIT, amount};
@@ -24,12 +27,11 @@ use serde::Deserialize as _;
 use serde_json::{Value, json};
 
 use crate::BacktestError;
+use crate::left_out::OtherPods;
 use crate::more_load::Allocatable;
 use crate::read::query::{DEPLOYMENT_WANTED, DESIRED};
 use crate::subject::Subject;
-
-/// The workloads that autoscalers usually scale.
-const WORKLOADS: [Resource; 3] = [kinds::DEPLOYMENTS, kinds::STATEFUL_SETS, kinds::ROLLOUTS];
+use crate::subject::stand_in::WORKLOADS;
 
 /// The Services of usual installations: a part of the name, the port of the pods, and the path of the API. Those that keep the
 /// longest past come first.
@@ -44,6 +46,8 @@ const SERVERS: [(&str, &[i64], &str); 6] = [
 ];
 /// **Bound:** the Services that are tried.
 const TRIES_MAX: usize = 8;
+/// **Bound:** the nodes of one workload that are read.
+const NODES_MAX: usize = 2;
 
 /// The autoscalers, ScaledObjects and workloads of a namespace, or of all, without the fields that a backtest doesn't need.
 /// `skipped` gets each resource that can't be listed.
@@ -74,7 +78,59 @@ pub async fn objects(
         Ok(pods) => objects.extend(pods),
         Err(error) => skipped("pods", error),
     }
+    match namespaces(cluster, namespace).await {
+        Ok(namespaces) => objects.extend(namespaces),
+        Err(error) => skipped("namespaces", error),
+    }
     Ok(objects)
+}
+
+/// Those of the namespaces whose owners keep something from advice. A role in one namespace lets a user get that one, but not list any.
+async fn namespaces(cluster: &Cluster, name: Option<&str>) -> Result<Vec<Value>, ClusterError> {
+    let mut found = Vec::new();
+    let mut take = |namespace: &Value| {
+        let metadata = &namespace["metadata"];
+        let kept = metadata["annotations"].get(KEEP);
+        found.extend(kept.map(|kept| json!({"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": metadata["name"], "annotations": {KEEP: kept}}})));
+    };
+
+    let read = match name {
+        Some(name) => cluster
+            .read(&format!("/api/v1/namespaces/{}", segment(name)))
+            .await
+            .map(|namespace| take(&namespace)),
+        None => each(cluster, "/api/v1/namespaces", take).await,
+    };
+    match read {
+        Ok(()) | Err(ClusterError::Missing(_)) => Ok(found),
+        Err(error) => Err(error),
+    }
+}
+
+/// The running pods of a namespace, or of all, that belong to no Deployment, Rollout or StatefulSet, and to none of the `subjects`.
+pub async fn other_pods(
+    cluster: &Cluster,
+    namespace: Option<&str>,
+    subjects: &[Subject],
+) -> Result<OtherPods, ClusterError> {
+    let of_others =
+        "!pod-template-hash,!rollouts-pod-template-hash,!statefulset.kubernetes.io/pod-name";
+    let pods = collection("", "v1", namespace.unwrap_or_default(), "pods");
+    let path = with_query(
+        pods,
+        &[
+            ("labelSelector", of_others),
+            ("fieldSelector", "status.phase=Running"),
+        ],
+    );
+
+    let mut others = OtherPods::default();
+    let targets = subjects
+        .iter()
+        .map(|subject| (subject.namespace(), subject.target()))
+        .collect();
+    each(cluster, &path, |pod| others.add_pod(pod, &targets)).await?;
+    Ok(others)
 }
 
 /// The samples of one namespace with an autoscaler, which show the window of all. Without them, the default applies.
@@ -220,7 +276,7 @@ fn place(service: &Value) -> Option<(usize, String)> {
     })
 }
 
-/// Some present pods of a workload.
+/// Some present pods of a workload, and a few of their nodes.
 pub(crate) async fn pods(cluster: &Cluster, subject: &Subject) -> Result<Vec<Value>, ClusterError> {
     let selector = LabelSelector::deserialize(&subject.workload["selector"]).ok();
     let selector = selector.and_then(|selector| LabelSelector::compile(Some(&selector)).ok());
@@ -236,7 +292,30 @@ pub(crate) async fn pods(cluster: &Cluster, subject: &Subject) -> Result<Vec<Val
     for pod in pods.iter_mut().filter(|it| it.is_object()) {
         pod["kind"] = "Pod".into();
     }
+    pods.extend(
+        nodes_of(cluster, &pods)
+            .await
+            .unwrap_or_else(|_| vec![unread_resource("nodes")]),
+    );
     Ok(pods)
+}
+
+async fn nodes_of(cluster: &Cluster, pods: &[Value]) -> Result<Vec<Value>, ClusterError> {
+    let names: BTreeSet<_> = pods
+        .iter()
+        .filter_map(|pod| pod["spec"]["nodeName"].as_str())
+        .collect();
+
+    let mut nodes = Vec::new();
+    for name in names.into_iter().take(NODES_MAX) {
+        let path = with_query(
+            "/api/v1/nodes".to_owned(),
+            &[("fieldSelector", &format!("metadata.name={name}"))],
+        );
+        let list = cluster.read(&path).await?;
+        nodes.extend(items(&list, "/items").iter().map(|node| json!({"kind": "Node", "status": {"allocatable": node["status"]["allocatable"]}})));
+    }
+    Ok(nodes)
 }
 
 /// The ConfigMaps from which the pods of a workload or of its proposal get variables. A rule names those that can't be read.

@@ -3,6 +3,7 @@
 use std::iter::Sum;
 
 use flyball_sim::figures::cost::{MONTH_HOURS, PodSize};
+use flyball_sim::figures::yardstick::Yardstick;
 use serde::{Deserialize, Serialize};
 
 use crate::judge::Judge;
@@ -47,15 +48,32 @@ impl Sum for Cost {
 }
 
 impl Reserved {
-    fn plus(self, other: Self) -> Self {
+    /// That of so many pods, which together request this `sum`. The price of one pod says nothing about it.
+    pub(crate) fn of_sum(pods: f64, sum: PodSize, yardstick: &Yardstick) -> Self {
+        let monthly = yardstick
+            .unit_prices
+            .and(yardstick.price_of(sum))
+            .map(|price| rounded(price * MONTH_HOURS));
+        Self {
+            pods: rounded(pods),
+            cores: rounded(sum.cores),
+            gib: rounded(sum.gib()),
+            weight: monthly.unwrap_or_else(|| rounded(sum.weight())),
+            monthly,
+        }
+    }
+
+    pub(crate) fn plus(self, other: Self) -> Self {
         Self {
             pods: rounded(self.pods + other.pods),
             cores: rounded(self.cores + other.cores),
             gib: rounded(self.gib + other.gib),
             weight: rounded(self.weight + other.weight),
-            monthly: other
+            monthly: self
                 .monthly
-                .map(|it| rounded(it + self.monthly.unwrap_or(0.0))),
+                .into_iter()
+                .chain(other.monthly)
+                .reduce(|one, other| rounded(one + other)),
         }
     }
 }
@@ -65,6 +83,33 @@ fn rounded(amount: f64) -> f64 {
 }
 
 impl Judge<'_> {
+    /// What the pods of a row request more, if they request this `sum` more while they run.
+    pub(crate) fn reserved_part(&self, sum: PodSize) -> Option<Reserved> {
+        let running = self.past.places.len() as f64;
+        let share = running / (running + self.past.asleep as f64);
+        let mean = PodSize {
+            cores: share * sum.cores,
+            bytes: share * sum.bytes,
+        };
+        (sum.weight() > 0.0).then(|| Reserved::of_sum(0.0, mean, &self.options.yardstick))
+    }
+
+    /// The part of a row's cost that its injected sidecars have.
+    pub(crate) fn injected_sidecars(&self) -> Option<Reserved> {
+        let pods = self.past.desired.iter().sum::<f64>() / self.past.desired.len().max(1) as f64;
+        let mut sum = PodSize::default();
+        for sidecar in self
+            .workload
+            .containers
+            .iter()
+            .filter(|container| container.is_injected)
+        {
+            sum.cores += pods * sidecar.resources.cpu_request as f64 / 1000.0;
+            sum.bytes += pods * sidecar.resources.memory_request as f64;
+        }
+        self.reserved_part(sum)
+    }
+
     /// That of so many hours of pods with this size.
     pub(crate) fn reserved(&self, pod_hours: f64, size: PodSize) -> Reserved {
         let past = self.past;

@@ -1,5 +1,5 @@
-//! Makes the row of an autoscaler from its past: first the replay, and only if that agrees with the record, advice or the verdict on
-//! a proposal. It reads nothing.
+//! Makes the row of a workload from its past: first the replay, and then advice or the verdict on a proposal. If the replay doesn't agree
+//! with the record, only the sizes that need none are advised. It reads nothing.
 
 mod advice;
 mod notes;
@@ -18,6 +18,7 @@ use flyball_sim::world::World;
 
 use self::replay::Replayed;
 use crate::cost::Cost;
+use crate::fixed_pods::FixedPods;
 use crate::metric::{Aim, Metric};
 use crate::model::{self, Model};
 use crate::past::Past;
@@ -37,7 +38,7 @@ const OVERLOADED: (f64, f64) = (1.0, 0.1);
 /// An autoscaler is often a little above its target. If that is all the capacity that is known, this percentage of the load counts.
 const FAR_ABOVE_TARGET: f64 = 5.0;
 
-/// Judges one autoscaler.
+/// Judges one workload.
 #[derive(Clone, Copy)]
 pub(crate) struct Judge<'j> {
     pub subject: &'j Subject,
@@ -85,8 +86,10 @@ impl Judge<'_> {
             self.options.load_factor,
         ) {
             // The cause of the misfit says more than a backlog, but the row keeps the way to advice.
-            (Some(why), ..) => Ok(self
-                .without_results(&replayed, Outcome::NoFit, why.clone())
+            (Some(why), proposal, factor) => Ok((proposal.is_none() && factor.is_none())
+                .then(|| self.advise_without_replay(&replayed, why))
+                .flatten()
+                .unwrap_or_else(|| self.without_results(&replayed, Outcome::NoFit, why.clone()))
                 .with_backlog(replayed.backlog.as_ref())),
             (None, Some((proposal, workload)), _) => {
                 self.judge_proposal(&replayed, proposal, workload)
@@ -96,7 +99,9 @@ impl Judge<'_> {
         };
 
         Row {
-            fit: Some(replayed.fit),
+            fit: replayed.fit,
+            is_misfit: replayed.misfit.is_some(),
+            injected_sidecars: self.injected_sidecars(),
             smoothed: self.cpu_rate == CpuRate::Smoothed,
             calibration: replayed.calibration(),
             startup_seconds: Some(replayed.model.startup()),
@@ -138,6 +143,8 @@ impl Judge<'_> {
             .map(|jobs| Ok::<_, String>((jobs, QueueMetrics::of(subject)?)));
         Ok(Model {
             queue: queue.transpose()?,
+            fixed_pods: (!subject.has_autoscaler())
+                .then(|| FixedPods::of(self.subject, self.past).count_with(self.subject, subject)),
             subject,
             metrics,
             pod,
@@ -154,7 +161,15 @@ impl Judge<'_> {
         workload: ScaledWorkload,
         goal: Goal,
     ) -> Result<Case, String> {
-        Case::new(world, workload, self.record.clone(), goal).map_err(|why| why.to_string())
+        let record = Record {
+            unexplained_pods: self.record.unexplained_pods.or_else(|| {
+                FixedPods::of(self.subject, self.past)
+                    .mean
+                    .filter(|_| !self.subject.has_autoscaler())
+            }),
+            ..self.record.clone()
+        };
+        Case::new(world, workload, record, goal).map_err(|why| why.to_string())
     }
 
     pub(crate) fn goal(&self, metrics: &[Metric]) -> Goal {

@@ -1,5 +1,5 @@
-//! The work of `flyball backtest`: it reads the past of autoscalers from Prometheus, replays it, and looks for better settings
-//! where the replay agrees with what has happened. It parses no flags and prints nothing.
+//! The work of `flyball backtest`: it reads the past of workloads from Prometheus, replays it, and looks for better sizes and
+//! settings. It parses no flags and prints nothing.
 //!
 //! ```text
 //! objects ──► Subject ──► read ──► Past ──► fit ──► judge ──► Row ──► output
@@ -25,11 +25,14 @@ pub mod cluster;
 pub mod cost;
 mod error;
 mod fit;
+mod fixed_pods;
 mod history;
 mod judge;
+pub mod left_out;
 mod metric;
 mod model;
 mod more_load;
+pub mod offer;
 pub mod output;
 mod past;
 mod past_change;

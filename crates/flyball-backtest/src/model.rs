@@ -11,6 +11,7 @@ use flyball_scenario::scenario::keda::add_operator;
 use flyball_scenario::scenario::of_manifests::age::apply_metric_age;
 use flyball_scenario::scenario::read::Document;
 use flyball_scenario::scenario::resolution::RESOLUTION_FIELDS;
+use flyball_sim::figures::cost::PodSize;
 use flyball_sim::run::Edit;
 use flyball_sim::table::Table;
 use flyball_sim::world::World;
@@ -36,6 +37,8 @@ pub(crate) struct Model<'m> {
     pub subject: &'m Subject,
     pub metrics: Vec<Metric>,
     pub pod: AdmittedPod,
+    /// The number of pods, if it has no autoscaler.
+    pub fixed_pods: Option<i32>,
     pub past: &'m Past,
     pub options: &'m Options,
     /// The factor by which the load that the pods share is calibrated.
@@ -289,10 +292,15 @@ impl Model<'_> {
             }
         }
 
+        // Without an autoscaler, a container may lack its request. Any usage is then above it.
+        if self.fixed_pods.is_some() {
+            resources["requests"]["cpu"] = quantity(PodSize::of(&self.pod).cores.max(0.001));
+        }
+
         let labels = json!({"app": "backtest"});
         let containers = json!([{"name": name, "image": name, "resources": resources}]);
         let mut spec = json!({
-            "replicas": self.past.desired[0] as i32,
+            "replicas": self.fixed_pods.unwrap_or(self.past.desired[0] as i32),
             "selector": {"matchLabels": labels},
             "template": {"metadata": {"labels": labels}, "spec": {"containers": containers}},
         });
@@ -315,6 +323,12 @@ impl Model<'_> {
             json!({"apiVersion": "apps/v1", "kind": self.kind(), "name": name});
         if let Value::Object(metadata) = &mut hpa["metadata"] {
             metadata.remove("ownerReferences");
+        }
+
+        if let Some(pods) = self.fixed_pods {
+            for bound in ["minReplicas", "maxReplicas"] {
+                hpa["spec"][bound] = pods.into();
+            }
         }
 
         let start = time::print(self.past.time(0) * 1000);

@@ -3,10 +3,10 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use flyball_advice::MaximumForLoad;
 use flyball_api::pod::quota::QuotaRoom;
 use flyball_manifest::scaled_workload::Input;
 use flyball_sim::figures::cost::PodSize;
+use flyball_sim::figures::usage::Usage;
 use flyball_sim::start::start_at_target;
 use serde::{Deserialize, Serialize};
 
@@ -83,8 +83,15 @@ impl Judge<'_> {
 
         let case = self.case(world, workload, self.goal(&today.metrics))?;
         let is_overloaded = is_overloaded(case.today());
-        let needed = case.maximum_for_load(is_overloaded);
         let size = PodSize::of(&today.pod);
+        if let Some(pods) = today.fixed_pods {
+            return Ok(Judgement {
+                chart: replayed.chart(None),
+                ..self.judge_fixed_pods(pods, size, case.today())
+            });
+        }
+
+        let needed = case.maximum_for_load(is_overloaded);
         let patch = self.patch_of_settings(&needed.set)?;
 
         let (outcome, summary) = match needed.set.is_empty() {
@@ -100,7 +107,7 @@ impl Judge<'_> {
             notes: Vec::from_iter(patch.as_ref().err().cloned()),
             patch: patch.ok().flatten(),
             fields: needed.set.clone(),
-            need: Some(self.need(&needed, size)),
+            need: Some(self.need(needed.maximum, &self.past.replicas(&needed.replay), size)),
             chart: replayed.chart(None),
             ..self.with_results(
                 outcome,
@@ -111,18 +118,39 @@ impl Judge<'_> {
         })
     }
 
-    fn need(&self, needed: &MaximumForLoad, size: PodSize) -> Need {
+    /// Nothing adds pods to a workload without an autoscaler, so the answer says how many a person has to run.
+    fn judge_fixed_pods(&self, pods: i32, size: PodSize, usage: &Usage) -> Judgement {
+        let for_peak = (f64::from(pods) * usage.peak_percent / 100.0).ceil() as i32;
+        let (needed, summary) = match is_overloaded(usage) {
+            _ if size.cores == 0.0 => (
+                pods,
+                "it has no CPU request, so its capacity is unknown".to_owned(),
+            ),
+            true => (
+                for_peak,
+                format!("scale it by hand from {pods} to {for_peak} replicas"),
+            ),
+            false => (pods, "its replicas are enough".to_owned()),
+        };
+
+        Judgement {
+            searched: true,
+            need: Some(self.need(needed, &vec![needed.into(); self.past.places.len()], size)),
+            ..self.with_results(Outcome::Keep, summary, usage, None)
+        }
+    }
+
+    fn need(&self, maximum: i32, replicas: &[f64], size: PodSize) -> Need {
         let past = self.past;
-        let replicas = past.replicas(&needed.replay);
         let slot = past.grid.steps(SLOT);
         let mut pods = vec![0.0_f64; past.grid.count.div_ceil(slot)];
-        for (place, replicas) in past.places.iter().zip(&replicas) {
+        for (place, replicas) in past.places.iter().zip(replicas) {
             pods[place / slot] = pods[place / slot].max(*replicas);
         }
 
         Need {
-            maximum: needed.maximum,
-            pods: replicas.into_iter().fold(0.0, f64::max) as i32,
+            maximum,
+            pods: replicas.iter().copied().fold(0.0, f64::max) as i32,
             requests: pods
                 .into_iter()
                 .map(|pods| [pods * size.cores, pods * size.gib()])

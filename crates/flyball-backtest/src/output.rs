@@ -15,20 +15,13 @@ pub use html::html;
 use self::summary::{monthly_costs, totals, unseen};
 use crate::cost::Cost;
 use crate::judge::sentence;
+use crate::offer::OfferedAutoscaler;
 use crate::past_change::PastChange;
 use crate::queue::judge as queue;
 use crate::row::Figures;
 use crate::total::saved_percent;
 use crate::{Outcome, Report, Row};
 
-const HEADS: [&str; 6] = [
-    "AUTOSCALER",
-    "MATCH",
-    "POD-HOURS",
-    "OVERLOAD",
-    "GAIN",
-    "CHANGE",
-];
 /// The autoscalers that a note names, unless all are asked for.
 const NAMED_MAX: usize = 5;
 
@@ -36,9 +29,9 @@ const MATCH: &str = "MATCH is the time in which the replayed replica count was w
     The other results are simulated with today's settings; behavior is assumed unchanged.";
 const SHORT_MATCH: &str =
     "MATCH is how well a replay matches the real replicas. --details prints more.";
-const UNSEARCHED: &str = "* Not searched: only about ten settings were tried. --search-time gives the full search more time.";
+const UNSEARCHED: &str = "* Not searched: only about ten settings were tried. Leave out --search-time for the full search.";
 
-/// A line for each autoscaler, with plain numbers.
+/// A line for each workload, with plain numbers.
 pub fn csv(report: &Report) -> String {
     const COLUMNS: &str = "namespace,kind,name,outcome,summary,searched,fit/agreeing_percent,fit/pod_hours_percent,\
         today/overload,today/pod_hours,today/cost,today/overload_seconds,today/changes,today/flaps,\
@@ -61,6 +54,12 @@ pub fn csv(report: &Report) -> String {
         let _ = writer.write_record(COLUMNS.split(',').map(cell));
     }
     String::from_utf8_lossy(&writer.into_inner().unwrap_or_default()).into_owned()
+}
+
+/// The heads of the table.
+fn heads(report: &Report) -> [String; 6] {
+    let rows = report.noun().trim_end_matches('s').to_uppercase();
+    [&rows, "MATCH", "POD-HOURS", "OVERLOAD", "GAIN", "CHANGE"].map(str::to_owned)
 }
 
 fn heading(report: &Report) -> String {
@@ -148,12 +147,13 @@ fn notes_of(row: &Row, has_details: bool, is_alone: bool) -> Vec<String> {
         .chain(result)
         .chain(row.sizes().into_iter().flat_map(|it| it.checks.clone()))
         .chain(sizes.into_iter().flat_map(Sizes::reasons))
+        .chain(row.offer().map(OfferedAutoscaler::note))
         .chain(row.judgement.held_back.clone())
         .chain(surge);
     all.chain(row.judgement.notes.clone()).collect()
 }
 
-/// The cells under [`HEADS`].
+/// The cells under the [`heads`].
 fn cells(row: &Row) -> [String; 6] {
     let none = || "-".to_owned();
     let fit = row.fit.map(|fit| fit.agreeing_percent.floor());
@@ -197,11 +197,21 @@ fn overload(figures: &Figures) -> String {
 }
 
 pub(crate) fn gain_of(row: &Row) -> Option<String> {
-    Some(gain(
-        row.judgement.today.as_ref()?,
-        row.judgement.changed.as_ref()?,
-        row.judgement.cost?,
-    ))
+    let cost = row.judgement.cost?;
+    match row
+        .judgement
+        .today
+        .as_ref()
+        .zip(row.judgement.changed.as_ref())
+    {
+        _ if cost.before.weight == 0.0 && cost.after.weight > 0.0 => {
+            Some("first requests".to_owned())
+        }
+        Some((today, changed)) => Some(gain(today, changed, cost)),
+        None => row
+            .new_sizes()
+            .map(|_| format!("{:+.0}% cost", -saved_percent(cost).round() + 0.0)),
+    }
 }
 
 fn gain(today: &Figures, changed: &Figures, cost: Cost) -> String {

@@ -67,19 +67,16 @@ impl Judge<'_> {
             object
         };
 
-        let autoscaler = Change::in_cluster(&in_namespace(&subject.manifest), fields)?;
-        let autoscaler = (!fields.is_empty()).then_some(autoscaler);
+        let autoscaler = (!fields.is_empty())
+            .then(|| Change::in_cluster(&in_namespace(&subject.manifest), fields));
+        let autoscaler = autoscaler.transpose()?;
 
         let mut old = in_namespace(&subject.template);
         old["spec"] = subject.workload.clone();
         let workload = sizes.resized(&old).filter(|new| *new != old);
         let workload = workload.map(|new| Change { old, new });
 
-        let of_workload = || {
-            workload
-                .as_ref()
-                .and_then(|_| subject.owner_of_workload.clone())
-        };
+        let of_workload = || workload.as_ref().and_then(|_| Some(subject.operator()?.1));
         if let Some(obstacle) = autoscaler
             .as_ref()
             .and_then(Change::obstacle)

@@ -1,6 +1,5 @@
 //! Completes the record that the rules for advice read with what the replayed past shows.
 
-use flyball_advice::case::record::spread::SpreadRecord;
 use flyball_advice::case::record::{CpuRecord, Record};
 use flyball_api::pod::admitted::AdmittedPod;
 use serde_json::Value;
@@ -26,51 +25,8 @@ pub(crate) fn with_past(
         was_changed: was_changed(past, hpa, container),
         may_be_throttled: past.throttling != Throttling::Rare,
         gaps: [&past.gaps[..], &read.gaps].concat(),
-        ..with_main_container(read, container, past.grid.start)
+        ..read
     }
-}
-
-/// Fills the fields that only describe the main container. `replayed` is the time at which the replay begins.
-fn with_main_container(mut record: Record, main: &str, replayed: i64) -> Record {
-    let all = &record.containers;
-    let Some(own) = all.get(main).cloned() else {
-        return record;
-    };
-
-    let peaks = all.iter().filter_map(|(name, it)| {
-        let hours = it.memory.read()?.hourly_peaks.iter();
-        Some((name.clone(), hours.copied().fold(0.0, f64::max)))
-    });
-    record.memory = own.memory.map(|mut memory| {
-        memory.peaks = peaks.collect();
-        memory
-    });
-    let killed = all
-        .iter()
-        .filter(|(_, it)| it.oom_kills.read().is_some_and(|it| !it.is_empty()));
-    record.oom_killed = own
-        .oom_kills
-        .map(|_| killed.map(|(name, _)| name.clone()).collect());
-    record.start = own.start;
-    record.spread = own.cpu.map(|cpu| {
-        let (earlier, later) = cpu
-            .steps
-            .split_at(cpu.steps.partition_point(|it| it.end < replayed));
-        let peaks = [earlier, later].map(|it| {
-            it.iter()
-                .map(|it| it.mean * it.replicas)
-                .fold(0.0, f64::max)
-        });
-        let several = later.iter().filter(|it| it.replicas > 1.0);
-        let moments = several.map(|it| {
-            vec![
-                it.busiest,
-                (it.mean * it.replicas - it.busiest) / (it.replicas - 1.0),
-            ]
-        });
-        SpreadRecord::of(moments, peaks)
-    });
-    record
 }
 
 /// Whether a bound or a request of this container has changed in the last week of the record, or since.

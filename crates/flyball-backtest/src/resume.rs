@@ -7,6 +7,7 @@ use std::hash::{Hash as _, Hasher as _};
 use std::io::Write as _;
 use std::path::{Path, PathBuf};
 
+use flyball_api::simulation::annotations::KEEP;
 use siphasher::sip::SipHasher13;
 
 use crate::Row;
@@ -103,6 +104,7 @@ fn key(subject: &Subject) -> u64 {
         &subject.hpa,
         &subject.manifest["spec"],
         annotations,
+        &subject.metadata["annotations"][KEEP],
         subject.pod(),
         &subject.request_policies,
         &subject.availability,

@@ -10,24 +10,25 @@ use flyball_sim::figures::capacity::Line;
 use flyball_sim::figures::cost::Requested;
 use flyball_sim::figures::usage::{Usage, waits};
 use flyball_sim::figures::waits::Waits;
-use flyball_workloads::object::text;
-use serde::{Deserialize, Serialize};
+use serde::{Deserialize, Serialize, Serializer};
 use serde_json::Value;
 
 use crate::Missing;
 use crate::chart::Chart;
-use crate::cost::Cost;
+use crate::cost::{Cost, Reserved};
 use crate::fit::{Fit, tenths};
 use crate::more_load::Need;
+use crate::offer::OfferedAutoscaler;
 use crate::past_change::PastChange;
 use crate::patches::Patches;
 use crate::queue::jobs::JobsSummary;
 use crate::queue::judge::Backlog;
 use crate::read::range::Grid;
 use crate::subject::Subject;
+use crate::subject::stand_in::WORKLOADS;
 use crate::total::Total;
 
-/// The results for all autoscalers.
+/// The results for all workloads.
 #[derive(Clone, Debug, Serialize)]
 pub struct Report {
     /// The version of this format.
@@ -39,14 +40,22 @@ pub struct Report {
     pub(crate) missing: Vec<Missing>,
     pub(crate) total: Total,
     /// Overloaded workloads first, then the largest savings.
-    pub(crate) autoscalers: Vec<Row>,
+    #[serde(flatten, serialize_with = "by_autoscaler")]
+    pub(crate) rows: Vec<Row>,
     #[serde(skip)]
     pub(crate) grid: Grid,
     #[serde(skip)]
     pub(crate) has_unit_prices: bool,
 }
 
-/// What a backtest says about an autoscaler.
+/// Programs read fields of `autoscalers` that a workload without one lacks, so those have their own list.
+fn by_autoscaler<S: Serializer>(rows: &[Row], serializer: S) -> Result<S::Ok, S::Error> {
+    let (autoscalers, workloads): (Vec<_>, Vec<_>) =
+        rows.iter().partition(|row| row.has_autoscaler());
+    serializer.collect_map([("autoscalers", autoscalers), ("workloads", workloads)])
+}
+
+/// What a backtest says about a workload.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Outcome {
@@ -67,16 +76,28 @@ pub enum Outcome {
     Unknown,
 }
 
-/// The results for one autoscaler.
+/// The results for one workload.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Row {
     pub(crate) namespace: String,
-    /// Kind and name of the HPA, or of its ScaledObject.
+    /// Kind and name of the HPA, or of its ScaledObject. Without an autoscaler, they are those of the workload.
     pub(crate) kind: String,
     pub(crate) name: String,
     #[serde(flatten)]
     pub(crate) judgement: Judgement,
+    /// The kind and the name of the object from which an operator makes the workload.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) owner: Option<String>,
+    /// Whether the command fails if it is not judged.
+    #[serde(skip)]
+    pub(crate) needs_verdict: bool,
+    /// The part of its cost that injected sidecars have. They are not sized.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) injected_sidecars: Option<Reserved>,
     pub(crate) fit: Option<Fit>,
+    /// Whether that is too bad for advice on its settings.
+    #[serde(skip)]
+    pub(crate) is_misfit: bool,
     /// Whether it only fits with CPU that is averaged over several scrapes.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub(crate) smoothed: bool,
@@ -139,6 +160,12 @@ pub(crate) struct Judgement {
     /// Without a replay that fits, it is that of the recorded pods.
     #[serde(default)]
     pub cost: Option<Cost>,
+    /// The part of the cost after the change that is only there because something was too small.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub raises: Option<Reserved>,
+    /// A first HPA, on top of that change.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub offer: Option<OfferedAutoscaler>,
     /// Only for a multiple of the load.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub need: Option<Need>,
@@ -199,12 +226,12 @@ pub(crate) struct Surge {
 }
 
 impl Report {
-    /// The results for each autoscaler: overloaded workloads first, then the largest savings.
+    /// The results for each workload: overloaded workloads first, then the largest savings.
     pub fn rows(&self) -> &[Row] {
-        &self.autoscalers
+        &self.rows
     }
 
-    /// The name of each autoscaler that is not judged or only in part, with the reason.
+    /// The name of each workload that is not judged or only in part, with the reason.
     pub fn unjudged(&self) -> impl Iterator<Item = (String, &str)> {
         self.rows().iter().filter_map(|row| {
             let why = row.failed_query.as_ref().or_else(|| {
@@ -214,12 +241,29 @@ impl Report {
         })
     }
 
-    /// The number of autoscalers for which a query has failed.
+    /// The number of workloads that had to be judged, but were not.
+    pub fn missing_verdicts(&self) -> usize {
+        self.rows()
+            .iter()
+            .filter(|row| row.needs_verdict && row.outcome() >= Outcome::NoAdvice)
+            .count()
+    }
+
+    /// The number of workloads for which a query has failed. That doesn't matter for one that only its operator can change.
     pub fn failed_queries(&self) -> usize {
         self.rows()
             .iter()
-            .filter(|row| row.failed_query.is_some())
+            .filter(|row| row.failed_query.is_some() && !row.is_of_operator())
             .count()
+    }
+
+    /// What the rows are called in sentences.
+    pub fn noun(&self) -> &'static str {
+        if self.rows().iter().all(Row::has_autoscaler) {
+            "autoscalers"
+        } else {
+            "workloads"
+        }
     }
 }
 
@@ -262,12 +306,17 @@ impl Judgement {
 
 impl Row {
     pub(crate) fn without_replay(subject: &Subject, judgement: Judgement) -> Self {
+        let [kind, name] = subject.kind_and_name().map(str::to_owned);
         Self {
             namespace: subject.namespace().to_owned(),
-            kind: text(&subject.manifest, "/kind").to_owned(),
-            name: text(&subject.manifest, "/metadata/name").to_owned(),
+            kind,
+            name,
+            owner: subject.operator().map(|(owner, _)| owner),
+            needs_verdict: false,
+            injected_sidecars: None,
             judgement,
             fit: None,
+            is_misfit: false,
             smoothed: false,
             startup_seconds: None,
             calibration: None,
@@ -275,6 +324,21 @@ impl Row {
             past_change: None,
             queue: None,
         }
+    }
+
+    /// Whether an HPA or a ScaledObject scales the workload.
+    pub fn has_autoscaler(&self) -> bool {
+        WORKLOADS.iter().all(|workload| workload.kind != self.kind)
+    }
+
+    /// Whether it has no autoscaler, and only its operator can change it. Such a workload changes no exit code.
+    pub fn is_of_operator(&self) -> bool {
+        self.owner.is_some() && !self.has_autoscaler()
+    }
+
+    /// The first HPA that it could get.
+    pub const fn offer(&self) -> Option<&OfferedAutoscaler> {
+        self.judgement.offer.as_ref()
     }
 
     /// What its pods reserve, today and with the change.
@@ -329,6 +393,7 @@ impl Row {
             Some(whole)
         };
 
+        self.needs_verdict = subject.needs_verdict();
         self.judgement.private_patch = take_private(&mut self.judgement.patch);
         if let Some(patches) = &mut self.judgement.patches {
             patches.private_autoscaler = take_private(&mut patches.autoscaler);

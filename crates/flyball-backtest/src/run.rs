@@ -1,7 +1,6 @@
-//! Runs a backtest for many autoscalers: a few at a time with about ten candidates each, then the full search for the most promising.
+//! Runs a backtest for many workloads, a few at a time. Each is read once and judged once.
 //!
-//! **Bound:** only the autoscalers in progress and a few of the first have series in memory. Of the others, the manifests and a row
-//! remain.
+//! **Bound:** only the workloads in progress have series in memory. Of the others, the manifests and a row remain.
 
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -23,6 +22,7 @@ use serde_json::Value;
 
 use crate::history::{HistoryReader, Recorded, ends_the_run, fingerprint, inventory};
 use crate::judge::{Effort, Judge};
+use crate::left_out::OtherPods;
 use crate::more_load::{Allocatable, Peak};
 use crate::queue::{GivenJobs, may_have_queue};
 use crate::read::Unread;
@@ -57,6 +57,8 @@ pub struct Options {
     pub yardstick: Yardstick,
     /// What a proposal may do.
     pub allowed: Allowances,
+    /// The pods of the chosen namespaces that belong to no subject.
+    pub other_pods: OtherPods,
     /// Where the objects come from.
     pub source: ObjectSource,
     /// The flags with which another run reads the same files, cluster and Prometheus.
@@ -65,7 +67,7 @@ pub struct Options {
     pub load_factor: Option<f64>,
     /// The flags with which kubectl reaches the same cluster.
     pub kubectl_flags: Vec<String>,
-    /// The number of autoscalers in progress, each with one query.
+    /// The number of workloads in progress, each with one query.
     pub parallel: usize,
     /// Whether rows have the lines of a chart.
     pub has_charts: bool,
@@ -88,6 +90,16 @@ pub struct Backtest {
     nodes: Option<Allocatable>,
     /// Each subject, with its row once that is made.
     subjects: Vec<(Arc<Subject>, Option<Row>)>,
+}
+
+/// The time at which the searches end, if the user has set one.
+#[derive(Clone)]
+struct Deadline(Option<(Clock, Duration)>);
+
+impl Deadline {
+    fn is_ahead(&self) -> bool {
+        self.0.as_ref().is_none_or(|(clock, end)| clock.elapsed() < *end)
+    }
 }
 
 /// Why one subject has no record.
@@ -168,7 +180,7 @@ impl Backtest {
         })
     }
 
-    /// The number of autoscalers that [`Self::replay`] has yet to read.
+    /// The number of workloads that [`Self::replay`] has yet to read.
     pub fn unread(&self) -> usize {
         self.subjects
             .iter()
@@ -176,12 +188,14 @@ impl Backtest {
             .count()
     }
 
-    /// Reads and replays each autoscaler, and tries about ten settings or the proposal. `done` counts them.
-    pub async fn replay(&mut self, done: &AtomicUsize) -> Result<(), BacktestError> {
+    /// Reads and judges each workload. `done` counts them. A search is limited by its replays, so that each machine gives the same
+    /// advice. Only after the user's `search_time` do the remaining autoscalers get about ten candidates each.
+    pub async fn replay(&mut self, clock: &Clock, search_time: Option<Duration>, done: &AtomicUsize) -> Result<(), BacktestError> {
+        let deadline = &Deadline(search_time.map(|time| (clock.clone(), clock.elapsed().saturating_add(time))));
         let source = &self.source;
         let open = self.subjects.iter_mut().filter(|(_, row)| row.is_none());
         let work = open
-            .map(|(subject, row)| async move { (source.first_row(subject).await, subject, row) });
+            .map(|(subject, row)| async move { (source.row(subject, deadline.clone()).await, subject, row) });
         let mut results = stream::iter(work).buffer_unordered(source.options.parallel.max(1));
         while let Some((made, subject, row)) = results.next().await {
             // What could not be read is tried again by the next run.
@@ -198,51 +212,6 @@ impl Backtest {
         Ok(())
     }
 
-    /// The number of autoscalers that [`Self::search`] would search with enough time.
-    pub fn unsearched(&self) -> usize {
-        let rows = self.subjects.iter().filter_map(|(_, row)| row.as_ref());
-        rows.filter(|row| promise(row).is_some()).count()
-    }
-
-    /// Runs the full search until `budget` is used up, for the largest gains first. `done` counts them.
-    pub async fn search(
-        &mut self,
-        clock: &Clock,
-        budget: Duration,
-        done: &AtomicUsize,
-    ) -> Result<(), BacktestError> {
-        let deadline = clock.elapsed().saturating_add(budget);
-
-        let open = self.subjects.iter_mut().filter_map(|(subject, row)| {
-            let row = row.as_mut()?;
-            Some((promise(row)?, subject, row))
-        });
-        let mut open: Vec<_> = open.collect();
-        open.sort_by_key(|(promise, ..)| std::cmp::Reverse(*promise));
-
-        for (_, subject, row) in open {
-            if clock.elapsed() >= deadline {
-                break;
-            }
-
-            let clock = clock.clone();
-            let search =
-                move |judge: &Judge<'_>| judge.row(&Effort::Full(&|| clock.elapsed() < deadline));
-            let made = self.source.judge(subject, cpu_rate(row), search).await?;
-            match made.unwrap_or_else(|missing| missing.into_row(subject)) {
-                made if made.failed_query.is_some() => *row = made,
-                made if made.judgement.searched => {
-                    self.finished.add(subject, &made);
-                    *row = made;
-                }
-                _ => {}
-            }
-
-            done.fetch_add(1, Ordering::Relaxed);
-        }
-        Ok(())
-    }
-
     /// Passes a scenario with the recorded load to `take`, for each autoscaler whose replay agrees with the record. If a load
     /// can't be read again, `take` gets the reason.
     pub async fn scenarios<E: From<BacktestError>>(
@@ -250,7 +219,10 @@ impl Backtest {
         mut take: impl FnMut(&Row, Result<Value, String>) -> Result<(), E>,
     ) -> Result<(), E> {
         for (subject, row) in &self.subjects {
-            let Some(row) = row.as_ref().filter(|row| row.judgement.today.is_some()) else {
+            let Some(row) = row
+                .as_ref()
+                .filter(|row| row.judgement.today.is_some() && row.has_autoscaler())
+            else {
                 continue;
             };
             let scenario =
@@ -271,6 +243,15 @@ impl Backtest {
             Peak::of(factor, rows, self.nodes)
         });
 
+        let mut others = options.other_pods.clone();
+        for (subject, _) in self
+            .subjects
+            .iter()
+            .filter(|(_, row)| row.as_ref().is_some_and(|row| row.cost().is_none()))
+        {
+            others.add_unrecorded(subject);
+        }
+
         let published =
             |(subject, row): (Arc<Subject>, Option<Row>)| Some(row?.published(&subject));
         let mut rows: Vec<Row> = self.subjects.into_iter().filter_map(published).collect();
@@ -282,21 +263,12 @@ impl Backtest {
             until: time::print(grid.time(grid.count) * 1000),
             step_seconds: grid.step,
             missing: self.missing,
-            total: Total::of(&rows, peak),
+            total: Total::of(&rows, others.priced(&options.yardstick), peak),
             has_unit_prices: options.yardstick.unit_prices.is_some(),
-            autoscalers: rows,
+            rows,
             grid,
         }
     }
-}
-
-/// How much a full search may gain for a row; `None` if there is nothing to search.
-fn promise(row: &Row) -> Option<(u64, u64)> {
-    let is_open = !row.judgement.searched
-        && row.failed_query.is_none()
-        && matches!(row.judgement.outcome, Outcome::Change | Outcome::Keep);
-    let today = row.judgement.today.as_ref().filter(|_| is_open)?;
-    Some(((row.judgement.gain * 10.0) as u64, today.pod_hours as u64))
 }
 
 /// How the CPU of a row was read.
@@ -309,20 +281,23 @@ const fn cpu_rate(row: &Row) -> CpuRate {
 }
 
 impl HistoryReader {
-    /// Replays a subject, and tries a few settings. Smoothing hides peaks, so it is only used if the replay doesn't fit without it.
-    async fn first_row(
-        &self,
-        subject: &Arc<Subject>,
-    ) -> Result<Result<Row, NoRecord>, BacktestError> {
-        let work = |recorded: &Recorded, options: &Options| {
-            let quick = |judge: &Judge<'_>| judge.row(&Effort::Quick);
-            let first = recorded.judge(options, CpuRate::Latest, quick);
-            if first.judgement.outcome != Outcome::NoFit || !recorded.can_be_smoothed() {
+    /// Judges a subject. Smoothing hides peaks, so it is only used if the replay doesn't fit without it.
+    async fn row(&self, subject: &Arc<Subject>, deadline: Deadline) -> Result<Result<Row, NoRecord>, BacktestError> {
+        let work = move |recorded: &Recorded, options: &Options| {
+            let row = |judge: &Judge<'_>| {
+                if deadline.is_ahead() {
+                    judge.row(&Effort::Full(&|| deadline.is_ahead()))
+                } else {
+                    judge.row(&Effort::Quick)
+                }
+            };
+            let first = recorded.judge(options, CpuRate::Latest, row);
+            if !(first.is_misfit && recorded.can_be_smoothed()) {
                 return first;
             }
 
-            match recorded.judge(options, CpuRate::Smoothed, quick) {
-                row if row.fit.is_some_and(|fit| fit.is_good()) => row,
+            match recorded.judge(options, CpuRate::Smoothed, row) {
+                smoothed if smoothed.fit.is_some() && !smoothed.is_misfit => smoothed,
                 _ => first,
             }
         };

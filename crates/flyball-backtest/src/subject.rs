@@ -1,4 +1,6 @@
-//! An autoscaler with its workload, as they are today, and with a proposed change of them. It reads nothing itself.
+//! A workload with its autoscaler, as they are today, and with a proposed change of them. It reads nothing itself.
+
+pub(crate) mod stand_in;
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -26,25 +28,32 @@ use serde::Serialize;
 use serde_json::{Value, json};
 
 /// The kinds that decide which requests a pod may have. The last marks a resource that can't be listed.
-const REQUEST_POLICIES: [&str; 3] = ["LimitRange", "VerticalPodAutoscaler", "UnreadResource"];
+const REQUEST_POLICIES: [&str; 4] = [
+    "LimitRange",
+    "VerticalPodAutoscaler",
+    "Namespace",
+    "UnreadResource",
+];
 
-/// An autoscaler to test.
+/// A workload to test.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct Subject {
-    /// The HPA in version 2 with defaults; for a ScaledObject, the one that KEDA creates.
+    /// The HPA in version 2 with defaults; for a ScaledObject, the one that KEDA creates. Without an autoscaler, it is a [`stand_in`].
     pub(crate) hpa: Value,
-    /// What the user edits: the HPA or the ScaledObject.
+    /// What the user edits: the HPA or the ScaledObject; null if the workload has neither.
     pub(crate) manifest: Value,
     /// The `spec` of its target; null if that is not known.
     pub(crate) workload: Value,
     /// The API version, the kind and the name of the object that has that `spec`.
     pub(crate) template: Value,
+    /// The `metadata` of that object.
+    pub(crate) metadata: Value,
     /// The pods and ConfigMaps of its namespace that were read. If that has a quota, also the quotas, the workloads and their autoscalers.
     #[serde(skip)]
     neighbours: Arc<Vec<Value>>,
     #[serde(skip)]
     pub(crate) quota_room: QuotaRoom,
-    /// The LimitRanges of its namespace, and the VPAs of its target.
+    /// Its namespace with the LimitRanges, and the VPAs of its target.
     pub(crate) request_policies: Vec<Value>,
     /// The pods that the ResourceQuotas of its namespace allow today.
     pub(crate) quota: Option<i32>,
@@ -57,11 +66,9 @@ pub struct Subject {
     pub(crate) ignored_options: Option<String>,
     /// The seconds that its pods among the objects took to start.
     pub(crate) startups: Vec<f64>,
-    /// If an operator controls its target, the sentence that takes the place of a patch.
-    pub(crate) owner_of_workload: Option<String>,
     /// Why it can't be tested.
     pub(crate) obstacle: Option<String>,
-    /// The same autoscaler with the proposed manifests.
+    /// The same workload with the proposed manifests.
     pub(crate) proposal: Option<Box<Self>>,
 }
 
@@ -80,7 +87,7 @@ pub const fn manifest_of(subject: &Subject) -> &Value {
 }
 
 impl Subject {
-    /// The autoscalers and ScaledObjects among `objects`, by namespace and name. Objects without a namespace are in `namespace`; if that is
+    /// The autoscalers and ScaledObjects among `objects`, and the workloads without one, by namespace and name. Objects without a namespace are in `namespace`; if that is
     /// `default`, an autoscaler is in the namespace of its target.
     pub fn all(objects: &[Value], namespace: &str) -> Vec<Self> {
         let mut subjects = Self::of_index(&index(objects, namespace), namespace);
@@ -99,6 +106,9 @@ impl Subject {
                 .iter()
                 .copied()
                 .filter(|object| namespace_of(object, &namespace) == namespace)
+                .filter(|object| {
+                    object["kind"] != "Namespace" || text(object, "/metadata/name") == namespace
+                })
                 .collect();
             let has_quota = all.iter().any(|object| object["kind"] == "ResourceQuota");
 
@@ -166,11 +176,11 @@ impl Subject {
         parse: impl FnOnce(WorkloadObjects<'_>) -> ScaledWorkload,
     ) -> ScaledWorkload {
         let target = &self.hpa["spec"]["scaleTargetRef"];
-        let metadata = json!({"name": target["name"], "namespace": self.namespace()});
+        let metadata = json!({"name": target["name"], "namespace": self.namespace(), "annotations": self.metadata["annotations"]});
 
         parse(WorkloadObjects {
             workload: &json!({"kind": target["kind"], "metadata": metadata, "spec": self.workload}),
-            autoscaler: Some(AutoscalerObjects {
+            autoscaler: self.has_autoscaler().then_some(AutoscalerObjects {
                 manifest: &self.manifest,
                 hpa: &self.hpa,
             }),
@@ -185,7 +195,7 @@ impl Subject {
         })
     }
 
-    /// The autoscalers that `proposal` changes or names, each with its proposed form. An autoscaler that exists only there has an obstacle.
+    /// The workloads that `proposal` changes or names, each with its proposed form. One that exists only there has an obstacle.
     pub fn proposed(objects: &[Value], proposal: &[Value], namespace: &str) -> Vec<Self> {
         let mut all = index(objects, namespace);
         let present = Self::of_index(&all, namespace);
@@ -209,14 +219,19 @@ impl Subject {
         let changes = index(&applied, namespace);
         let named = Self::of_index(&changes, namespace);
 
-        for one in &named {
+        for one in named.iter().filter(|one| one.has_autoscaler()) {
             // The HPA that KEDA has made of the present ScaledObject would hide the proposed one.
             all.remove(&key(AUTOSCALER, one.namespace(), one.name()));
         }
         all.extend(changes);
 
         let pair = |mut new: Self| {
+            let is_first_autoscaler = |old: &&Self| {
+                !old.has_autoscaler()
+                    && (old.namespace(), old.target()) == (new.namespace(), new.target())
+            };
             let old = present.iter().find(|old| old.key() == new.key());
+            let old = old.or_else(|| present.iter().find(is_first_autoscaler));
             let is_named = named.iter().any(|one| one.key() == new.key());
             let Some(mut old) = old.cloned() else {
                 let obstacle = Some("it does not exist yet, so it has no past".to_owned());
@@ -279,57 +294,68 @@ impl Subject {
     fn of_index(index: &Index<'_>, default: &str) -> Vec<Self> {
         let objects: Vec<_> = index.values().copied().collect();
         let given = if default == "default" { "" } else { default };
-        let entries = objects
-            .iter()
-            .map(|one| Entry::new("", one, false).or_in(given));
+        let resolve = |objects: &[&Value]| {
+            Resolved::new(
+                objects
+                    .iter()
+                    .map(|one| Entry::new("", one, false).or_in(given)),
+            )
+            .scalers
+        };
 
-        let mut policies = objects.clone();
+        let stand_ins = stand_in::for_unscaled(&objects, &resolve(&objects));
+        let first_stand_in = objects.len();
+        let objects: Vec<_> = objects.into_iter().chain(&stand_ins).collect();
+
+        let mut policies = objects[..first_stand_in].to_vec();
         policies.retain(|one| {
             let kind = text(one, "/kind");
             QuotaRoom::KINDS.contains(&kind)
                 || ["Pod", "Node", "PodDisruptionBudget", "UnreadResource"].contains(&kind)
         });
 
-        let shown = Shown::of(objects.iter().copied());
+        let shown = Shown::of(objects[..first_stand_in].iter().copied());
         let running = RunningPods::new(objects.iter().copied().filter(|it| it["kind"] == "Pod"));
 
-        let scalers = Resolved::new(entries)
-            .scalers
-            .into_iter()
-            .filter_map(|scaler| {
-                let manifest = objects[scaler.manifest];
-                let hpa = scaler.hpa.map(|hpa| objects[hpa]);
-                let namespace = scaler.namespace.as_deref().unwrap_or(default);
-                let with_target = |mut subject: Self| {
-                    if let Some(target) = scaler.target {
-                        let [scaled, template] =
-                            [target.object, target.template].map(|it| objects[it]);
-                        subject.set_target(scaled, template, &policies);
-                        subject.startups = startups(running.of(template));
-                    }
-                    subject.shown = shown;
-                    subject
-                };
-                if manifest["kind"] != SCALED_OBJECT {
-                    return (manifest["kind"] == AUTOSCALER)
-                        .then(|| with_target(Self::of(manifest, namespace)));
+        let scalers = resolve(&objects).into_iter().filter_map(|scaler| {
+            let manifest = objects[scaler.manifest];
+            let hpa = scaler.hpa.map(|hpa| objects[hpa]);
+            let namespace = scaler.namespace.as_deref().unwrap_or(default);
+            let with_target = |mut subject: Self| {
+                if let Some(target) = scaler.target {
+                    let [scaled, template] = [target.object, target.template].map(|it| objects[it]);
+                    subject.set_target(scaled, template, &policies);
+                    subject.startups = startups(running.of(template));
                 }
+                subject.shown = shown;
+                subject
+            };
+            if scaler.manifest >= first_stand_in {
+                return Some(with_target(Self {
+                    manifest: Value::Null,
+                    ..Self::of(manifest, namespace)
+                }));
+            }
+            if manifest["kind"] != SCALED_OBJECT {
+                return (manifest["kind"] == AUTOSCALER)
+                    .then(|| with_target(Self::of(manifest, namespace)));
+            }
 
-                let scaled = ScaledObject::read_among(manifest, objects.iter().copied());
-                let derived = scaled.autoscaler();
-                let mut subject = with_target(Self::of(hpa.unwrap_or(&derived), namespace));
-                if hpa.is_none() {
-                    subject.obstacle = scaled
-                        .obstacle()
-                        .map(|remark| format!("{}: {}", remark.field, remark.message));
-                }
+            let scaled = ScaledObject::read_among(manifest, objects.iter().copied());
+            let derived = scaled.autoscaler();
+            let mut subject = with_target(Self::of(hpa.unwrap_or(&derived), namespace));
+            if hpa.is_none() {
+                subject.obstacle = scaled
+                    .obstacle()
+                    .map(|remark| format!("{}: {}", remark.field, remark.message));
+            }
 
-                let owner = json!([{"kind": SCALED_OBJECT, "name": manifest["metadata"]["name"]}]);
-                subject.hpa["metadata"]["ownerReferences"] = owner;
-                subject.hpa["metadata"]["annotations"] = options_of(manifest, &scaled);
-                subject.manifest = manifest.clone();
-                Some(subject)
-            });
+            let owner = json!([{"kind": SCALED_OBJECT, "name": manifest["metadata"]["name"]}]);
+            subject.hpa["metadata"]["ownerReferences"] = owner;
+            subject.hpa["metadata"]["annotations"] = options_of(manifest, &scaled);
+            subject.manifest = manifest.clone();
+            Some(subject)
+        });
 
         let mut subjects: Vec<_> = scalers.collect();
         for subject in &mut subjects {
@@ -351,11 +377,6 @@ impl Subject {
         let existing = scaled["status"]["replicas"].as_i64();
         let existing = existing.and_then(|pods| pods.try_into().ok());
         let room = QuotaRoom::new(template, None, existing, policies.iter().copied());
-        let name = format!(
-            "{}/{}",
-            text(template, "/kind").to_lowercase(),
-            text(template, "/metadata/name")
-        );
 
         self.workload = template["spec"].clone();
         self.quota = room.allowed().map(|allowed| allowed.pods);
@@ -373,7 +394,7 @@ impl Subject {
             whole["spec"]["strategy"] = scaled["spec"]["strategy"].clone();
         }
         self.availability = Availability::of(&whole, policies.iter().copied());
-        self.owner_of_workload = ControllingOwner::of(template).map(|it| it.advice(&name));
+        self.metadata = template["metadata"].clone();
     }
 
     fn of(manifest: &Value, namespace: &str) -> Self {
@@ -404,12 +425,12 @@ impl Subject {
             request_policies: Vec::new(),
             quota: None,
             availability: Availability::default(),
-            owner_of_workload: None,
+            metadata: Value::Null,
             hpa,
         }
     }
 
-    /// The HPA, with the ScaledObject as its owner if it has one.
+    /// The HPA, with the ScaledObject as its owner if it has one. For a workload without an autoscaler, it only names that.
     pub const fn autoscaler(&self) -> &Value {
         &self.hpa
     }
@@ -429,8 +450,43 @@ impl Subject {
         text(&self.hpa, "/metadata/name")
     }
 
-    fn key(&self) -> (String, String) {
-        (self.namespace().to_owned(), self.name().to_owned())
+    /// An HPA and workloads without one can all have the same name.
+    fn key(&self) -> (String, String, Option<String>) {
+        let kind = (!self.has_autoscaler()).then(|| self.target().0);
+        (self.namespace().to_owned(), self.name().to_owned(), kind)
+    }
+
+    /// The kind and the name of its HPA or ScaledObject, or else those of the workload.
+    pub(crate) fn kind_and_name(&self) -> [&str; 2] {
+        if self.has_autoscaler() {
+            ["/kind", "/metadata/name"].map(|path| text(&self.manifest, path))
+        } else {
+            ["kind", "name"].map(|field| {
+                self.hpa["spec"]["scaleTargetRef"][field]
+                    .as_str()
+                    .unwrap_or_default()
+            })
+        }
+    }
+
+    /// If an operator controls the workload: its kind and name, and the sentence that takes the place of a patch.
+    pub(crate) fn operator(&self) -> Option<(String, String)> {
+        let workload = json!({"metadata": self.metadata});
+        let name = format!(
+            "{}/{}",
+            text(&self.template, "/kind").to_lowercase(),
+            text(&self.metadata, "/name")
+        );
+        ControllingOwner::of(&workload).map(|owner| (owner.to_string(), owner.advice(&name)))
+    }
+
+    /// Whether the command must judge it to succeed. Without an autoscaler, that only holds if a proposal changes its size or its replicas.
+    pub(crate) fn needs_verdict(&self) -> bool {
+        let is_resized = |new: &Self| {
+            new.hpa["spec"] != self.hpa["spec"] || new.admitted_pod() != self.admitted_pod()
+        };
+        self.has_autoscaler()
+            || self.operator().is_none() && self.proposal.as_deref().is_some_and(is_resized)
     }
 
     /// The kind of its target in lower case, and the name.
@@ -544,7 +600,7 @@ mod tests {
         let [subject] = &Subject::proposed(&objects, &[scaled(20)], "shop")[..] else {
             panic!("not one subject");
         };
-        assert_eq!(subject.key(), ("shop".into(), "keda-hpa-web".into()));
+        assert_eq!(subject.key(), ("shop".into(), "keda-hpa-web".into(), None));
         assert_eq!(subject.manifest, scaled(9));
         assert_eq!(subject.hpa["spec"]["maxReplicas"], 7);
         let proposal = subject.proposal.as_ref().unwrap();

@@ -4,13 +4,14 @@ use std::collections::BTreeMap;
 
 use serde::Serialize;
 
-use crate::cost::Cost;
+use crate::cost::{Cost, Reserved};
 use crate::fit::tenths;
+use crate::left_out::LeftOut;
 use crate::more_load::Peak;
 use crate::past_change::PastChanges;
 use crate::{Outcome, Row};
 
-/// The sums over all autoscalers.
+/// The sums over all workloads.
 #[derive(Clone, Debug, Serialize)]
 pub(crate) struct Total {
     /// Today's pod-hours of those that were simulated.
@@ -21,8 +22,19 @@ pub(crate) struct Total {
     /// What all recorded pods reserve, and those of each namespace.
     pub cost: Cost,
     pub namespaces: BTreeMap<String, Cost>,
-    /// The part of that cost which all changes together save; negative if they add to it.
+    /// The other pods of the chosen namespaces.
+    pub left_out: Vec<LeftOut>,
+    /// The part of the cost of all those pods that all changes together save; negative if they add to it.
     pub saved_percent: f64,
+    /// The part of `cost` that injected sidecars have.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub injected_sidecars: Option<Reserved>,
+    /// The price of raising what is too small. The saving is what remains after it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub raises: Option<Reserved>,
+    /// What the changes save together with the first HPAs that are offered, in percent.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub saved_percent_with_offers: Option<f64>,
     /// The rules that keep sizes as they are, those that hold back most first.
     pub held_back: Vec<HeldBack>,
     /// Only for a multiple of the load.
@@ -33,7 +45,7 @@ pub(crate) struct Total {
     pub past_changes: Option<PastChanges>,
     /// The number of overloaded workloads.
     pub overloaded: usize,
-    /// The number of autoscalers that could not be judged.
+    /// The number of workloads that could not be judged.
     pub unknown: usize,
 }
 
@@ -88,6 +100,17 @@ fn held_back(rows: &[Row]) -> Vec<HeldBack> {
     all
 }
 
+fn with_left_out(cost: Cost, left_out: &[LeftOut]) -> Cost {
+    let others = left_out.iter().filter_map(|group| group.reserved);
+    [cost]
+        .into_iter()
+        .chain(others.map(|reserved| Cost {
+            before: reserved,
+            after: reserved,
+        }))
+        .sum()
+}
+
 /// If no pod has requests, only their number counts.
 pub(crate) fn saved_percent(Cost { before, after }: Cost) -> f64 {
     let part = match (before.weight, before.pods) {
@@ -99,7 +122,12 @@ pub(crate) fn saved_percent(Cost { before, after }: Cost) -> f64 {
 }
 
 impl Total {
-    pub(crate) fn of(rows: &[Row], peak: Option<Peak>) -> Self {
+    /// A cost of rows together with the pods that were left out.
+    pub(crate) fn with_left_out(&self, cost: Cost) -> Cost {
+        with_left_out(cost, &self.left_out)
+    }
+
+    pub(crate) fn of(rows: &[Row], left_out: Vec<LeftOut>, peak: Option<Peak>) -> Self {
         let mut saved = Sum::default();
         let mut added = Sum::default();
         let changes = rows.iter().filter_map(|row| {
@@ -132,6 +160,13 @@ impl Total {
         let is_unknown = |row: &&Row| row.judgement.outcome >= Outcome::NoAdvice;
 
         let cost = rows.iter().filter_map(|row| row.judgement.cost).sum();
+        let with_offers = rows.iter().filter_map(|row| {
+            let cost = row.judgement.cost?;
+            Some(Cost {
+                after: row.offer().map_or(cost.after, |offer| offer.reserved),
+                ..cost
+            })
+        });
         let mut namespaces = BTreeMap::<String, Cost>::new();
         for (row, cost) in rows
             .iter()
@@ -147,7 +182,20 @@ impl Total {
             added,
             cost,
             namespaces,
-            saved_percent: saved_percent(cost),
+            saved_percent: saved_percent(with_left_out(cost, &left_out)),
+            injected_sidecars: rows
+                .iter()
+                .filter_map(|row| row.injected_sidecars)
+                .reduce(Reserved::plus),
+            raises: rows
+                .iter()
+                .filter_map(|row| row.judgement.raises)
+                .reduce(Reserved::plus),
+            saved_percent_with_offers: rows
+                .iter()
+                .any(|row| row.offer().is_some())
+                .then(|| saved_percent(with_left_out(with_offers.sum(), &left_out))),
+            left_out,
             held_back: held_back(rows),
             peak,
             past_changes: PastChanges::of(rows),

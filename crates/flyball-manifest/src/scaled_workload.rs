@@ -4,18 +4,23 @@
 
 pub mod container;
 pub mod jvm;
+pub mod nodes;
 pub mod platform;
 pub mod quotas;
+
+use std::collections::BTreeMap;
 
 use flyball_api::json::{items, text};
 use flyball_api::object;
 use flyball_api::pod::PodSpec;
 use flyball_api::pod::admitted::{AdmittedPod, ResourceBound, may_share_namespace};
 use flyball_api::pod::running::RunningPods;
+use flyball_api::simulation::annotations::KEEP;
 use flyball_api::vertical::policy::changes_request;
 use serde_json::Value;
 
 use self::container::{ContainerResources, WorkloadContainer, main_container};
+use self::nodes::NodeSize;
 use self::platform::Platform;
 use self::quotas::NamespaceQuotas;
 
@@ -81,7 +86,7 @@ pub struct WorkloadObjects<'o> {
     pub workload: &'o Value,
     /// Its autoscaler, if it has one.
     pub autoscaler: Option<AutoscalerObjects<'o>>,
-    /// Any other objects. Pods, ConfigMaps, VPAs, LimitRanges and quotas are read, and the workloads that share those quotas.
+    /// Any other objects. Pods, their nodes, the namespace, ConfigMaps, VPAs, LimitRanges and quotas are read, and the workloads that share those quotas.
     pub others: &'o [&'o Value],
     /// Where those come from.
     pub source: ObjectSource,
@@ -112,14 +117,16 @@ pub struct ScaledWorkload {
     template_pod: AdmittedPod,
     /// Where its objects come from.
     pub source: ObjectSource,
+    /// Whether it is a Deployment.
+    pub is_deployment: bool,
     /// Whether it is a StatefulSet.
     pub is_stateful_set: bool,
     /// Whether its pods have the QoS class Guaranteed.
     pub is_guaranteed: bool,
     /// Whether the manifest comes from a bundle or a link, which leave out the image, the variables and the liveness probe.
     pub is_trimmed: bool,
-    /// Whether admission has changed a request of the main container, and so would change a new one, too.
-    pub has_overwritten_requests: bool,
+    /// The containers whose requests admission has changed. It would change new ones, too.
+    pub overwritten_containers: Vec<String>,
     /// Whether an anti-affinity or a host port keeps two pods from sharing a node or a zone.
     pub needs_own_nodes: bool,
     /// `progressDeadlineSeconds`.
@@ -128,8 +135,12 @@ pub struct ScaledWorkload {
     pub declared_platform: Option<Platform>,
     /// Its present pods.
     pub pods: Input<LivePods>,
-    /// The name of the VerticalPodAutoscaler that sets a request of the main container.
-    pub vertical_autoscaler: Input<Option<String>>,
+    /// The nodes of those pods.
+    pub nodes: Input<Vec<NodeSize>>,
+    /// The annotation `flyball.dev/keep` of the workload, its autoscaler and its namespace, each after the kind of that object.
+    pub keep_annotations: Vec<(String, String)>,
+    /// For each container whose requests a VerticalPodAutoscaler sets, the name of that.
+    pub vertical_autoscalers: Input<BTreeMap<String, String>>,
     /// The LimitRanges of its namespace.
     pub limit_ranges: Input<Vec<Value>>,
     /// The ResourceQuotas of its namespace; `None` if it has none.
@@ -200,18 +211,34 @@ impl ScaledWorkload {
         let config_maps: Vec<_> = of_kind("ConfigMap").collect();
         let containers =
             main.map_or_default(|main| WorkloadContainer::all(&pod, main, &specs, &config_maps));
-        let main = main.unwrap_or_default();
 
         let written_pod = AdmittedPod::of_template(written, of_kind("LimitRange"));
-        let requests =
-            |pod: &AdmittedPod| ["cpu", "memory"].map(|resource| pod.request(resource, Some(main)));
-        let has_overwritten_requests = requests(&pod) != requests(&template_pod)
-            || running_pod
-                .as_ref()
-                .is_some_and(|running| requests(running) != requests(&written_pod));
+        let is_overwritten = |name: &&str| {
+            let requests = |pod: &AdmittedPod| {
+                ["cpu", "memory"].map(|resource| pod.request(resource, Some(name)))
+            };
+            requests(&pod) != requests(&template_pod)
+                || running_pod
+                    .as_ref()
+                    .is_some_and(|running| requests(running) != requests(&written_pod))
+        };
+        let declared = containers
+            .iter()
+            .filter(|container| !container.is_injected)
+            .map(WorkloadContainer::name);
+        let overwritten_containers = declared
+            .clone()
+            .filter(is_overwritten)
+            .map(str::to_owned)
+            .collect();
 
-        let vertical = of_kind("VerticalPodAutoscaler")
-            .find(|vertical| sets_request(vertical, workload, main));
+        let with_vertical = |name: &str| {
+            let vertical = of_kind("VerticalPodAutoscaler")
+                .find(|vertical| sets_request(vertical, workload, name))?;
+            Some((name.to_owned(), object::name(vertical).to_owned()))
+        };
+        let verticals = declared.filter_map(with_vertical).collect();
+        let nodes: Vec<_> = of_kind("Node").filter_map(NodeSize::of_node).collect();
         let has_verticals = of_kind("VerticalPodAutoscaler").next().is_some();
         let limit_ranges: Vec<_> = of_kind("LimitRange").cloned().collect();
         let quotas = NamespaceQuotas::around(workload, running, &others);
@@ -222,11 +249,12 @@ impl ScaledWorkload {
                 .map(|autoscaler| autoscaler.manifest.clone()),
             containers,
             source,
+            is_deployment: workload["kind"] == "Deployment",
             is_stateful_set: workload["kind"] == "StatefulSet",
             is_guaranteed: is_guaranteed(running_pod.as_ref().unwrap_or(&template_pod).spec()),
             is_trimmed: items(&written["spec"]["template"]["spec"]["containers"])
                 .all(|container| container["image"].is_null() || container["image"] == "omitted"),
-            has_overwritten_requests,
+            overwritten_containers,
             needs_own_nodes: needs_own_nodes(&template["spec"]),
             progress_deadline: workload["spec"]["progressDeadlineSeconds"]
                 .as_f64()
@@ -234,8 +262,13 @@ impl ScaledWorkload {
             declared_platform: Platform::of_object(workload)
                 .or_else(|| Platform::of_object(template)),
             pods: listed("pods", live_pods.is_empty()).map(|()| LivePods::new(&live_pods)),
-            vertical_autoscaler: listed("verticalpodautoscalers", !has_verticals)
-                .map(|()| vertical.map(|vertical| object::name(vertical).to_owned())),
+            nodes: match listed("nodes", nodes.is_empty()) {
+                Input::Read(()) if nodes.is_empty() => Input::Absent,
+                listed => listed.map(|()| nodes),
+            },
+            keep_annotations: keep_annotations(objects, written),
+            vertical_autoscalers: listed("verticalpodautoscalers", !has_verticals)
+                .map(|()| verticals),
             limit_ranges: listed("limitranges", limit_ranges.is_empty()).map(|()| limit_ranges),
             quotas: listed(
                 "resourcequotas",
@@ -273,10 +306,16 @@ impl ScaledWorkload {
             // An injected sidecar without limits stays.
             is_guaranteed: edited.is_guaranteed
                 && (self.is_guaranteed || !is_guaranteed(self.template_pod.spec())),
-            has_overwritten_requests: self.has_overwritten_requests,
+            overwritten_containers: self.overwritten_containers.clone(),
+            nodes: self.nodes.clone(),
             pods: self.pods.clone(),
             ..edited
         }
+    }
+
+    /// Whether an HPA or a ScaledObject scales it.
+    pub const fn has_autoscaler(&self) -> bool {
+        self.autoscaler.is_some()
     }
 
     /// The container that serves the load; `None` if the template is not known.
@@ -352,6 +391,27 @@ fn with_injected_limits(
         }
     }
     pod
+}
+
+fn keep_annotations(objects: WorkloadObjects<'_>, workload: &Value) -> Vec<(String, String)> {
+    let is_own_namespace = |other: &&Value| {
+        other["kind"] == "Namespace"
+            && other["metadata"]["name"] == objects.workload["metadata"]["namespace"]
+    };
+    let namespace = objects.others.iter().copied().find(is_own_namespace);
+    let autoscaler = objects.autoscaler.map(|autoscaler| autoscaler.manifest);
+
+    let annotated = [Some(workload), autoscaler, namespace]
+        .into_iter()
+        .flatten()
+        .filter_map(|object| {
+            let value = object["metadata"]["annotations"].get(KEEP)?;
+            let value = value
+                .as_str()
+                .map_or_else(|| value.to_string(), str::to_owned);
+            Some((text(&object["kind"]).to_owned(), value))
+        });
+    annotated.collect()
 }
 
 fn is_same_workload(one: &Value, other: &Value) -> bool {

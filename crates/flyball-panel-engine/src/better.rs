@@ -10,7 +10,6 @@ use flyball_advice::load_facts::LoadFacts;
 use flyball_advice::selection::full_name;
 use flyball_advice::{Fields, Start};
 use flyball_api::InputError;
-use flyball_api::json::items;
 use flyball_manifest::change::{Change, patched};
 use flyball_manifest::objects::Object;
 use flyball_scenario::scenario::Scenario;
@@ -288,7 +287,7 @@ impl<'q> Today<'q> {
                 .map(|it| Setting { drawback, ..it })
         });
 
-        let saves = advice.new_sizes().is_some_and(|it| it.cpu_limit.is_none());
+        let saves = advice.new_sizes().is_some_and(|it| it.is_saving());
         let reasons = advice.sizes.iter().flat_map(Sizes::reasons);
         let levers = advice.levers.iter();
         Ok(Found {
@@ -348,16 +347,14 @@ impl<'q> Today<'q> {
     /// The changes that give the chart the run that the search has judged.
     fn changes(&self, fields: &Fields, sizes: Option<&Sizes>) -> Result<Changes, InputError> {
         let mut changes = control::tuned(&self.question.run.changes, self.workload, fields);
-        let containers = &self.manifests()["deployment"]["spec"]["template"]["spec"]["containers"];
-        if let Some(sizes) = sizes
-            && let Some(index) = items(containers).position(|it| it["name"] == *sizes.container)
-        {
-            for (resource, amount) in sizes.resources() {
-                let path = format!(
-                    "deployment.spec.template.spec.containers[{index}].resources.{resource}"
-                );
-                control::set_in_workload(&mut changes, self.workload, &path, amount.into());
-            }
+        let resources = sizes.and_then(|sizes| sizes.resources_in(&self.manifests()["deployment"]));
+        for (path, amount) in resources.unwrap_or_default() {
+            control::set_in_workload(
+                &mut changes,
+                self.workload,
+                &format!("deployment.{path}"),
+                amount.into(),
+            );
         }
 
         // Only the first second counts here.

@@ -48,6 +48,10 @@ rules:
 - apiGroups: [autoscaling.k8s.io]
   resources: [verticalpodautoscalers]
   verbs: [get, list, watch]
+# Whether a pod with a higher request still fits its node. This only works if the role is bound in the whole cluster.
+- apiGroups: [""]
+  resources: [nodes]
+  verbs: [list]
 # To notice a misspelled namespace, to find Prometheus, and to say why a metrics API is down.
 - apiGroups: [""]
   resources: [namespaces, services]

@@ -1,9 +1,13 @@
-//! The sizes of a piece of advice: the CPU request, the memory request, the minimum and the maximum, and how they become a patch.
+//! The sizes of a piece of advice: the requests and limits of each container, the minimum and the maximum, and how they become a patch.
 
+mod container;
 mod held;
 mod result;
 #[cfg(test)]
 mod tests;
+mod too_small;
+
+use std::collections::BTreeMap;
 
 use flyball_api::json::items;
 use flyball_manifest::change::entry;
@@ -12,29 +16,31 @@ use flyball_sim::figures::usage::Usage;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
+pub use self::container::ContainerSizes;
 pub use self::held::{Held, Size};
 pub use self::result::UNSEEN;
+pub use self::too_small::{Action, TooSmall};
 use crate::candidate::{Fields, MAXIMUM, MINIMUM};
-use crate::case::kept::RESOURCES;
 
 /// The result. A value that stays is `None`. All numbers compare today with the whole result, which includes the advice for the
 /// autoscaler.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Sizes {
-    /// The main container. No other changes.
-    pub container: String,
-    /// Its CPU request.
-    pub request: Option<FromTo<String>>,
-    /// Its memory request.
-    pub memory: Option<FromTo<String>>,
-    /// Its CPU limit, which is only ever raised.
-    pub cpu_limit: Option<FromTo<String>>,
+    /// The main container.
+    #[serde(flatten)]
+    pub main: ContainerSizes,
+    /// The other containers of the template.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub sidecars: Vec<ContainerSizes>,
     /// `spec.minReplicas`.
     pub minimum: Option<FromTo<i32>>,
     /// `spec.maxReplicas`, if it follows a smaller CPU request.
     pub maximum: Option<FromTo<i32>>,
     /// A lower CPU target, if only that makes the smaller sizes safe.
     pub target: Option<LowerTarget>,
+    /// What is too small today.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub too_small: Vec<TooSmall>,
     /// Why values stay.
     pub held: Vec<Held>,
     /// What today's pods reserve.
@@ -56,6 +62,9 @@ pub struct Sizes {
     /// The requests of a pod with the result.
     #[serde(skip)]
     pub pod: PodSize,
+    /// What all pods together request more, on average, because something was too small.
+    #[serde(skip)]
+    pub raised: PodSize,
     /// The run with the result.
     #[serde(skip)]
     pub usage: Usage,
@@ -83,7 +92,7 @@ pub struct LowerTarget {
 impl Sizes {
     /// Whether any value changes.
     pub fn is_change(&self) -> bool {
-        !self.fields().is_empty() || !self.resources().is_empty()
+        !self.fields().is_empty() || self.changes_pods()
     }
 
     /// The new bounds and target of the autoscaler. They replace those of the advice.
@@ -99,22 +108,43 @@ impl Sizes {
             .collect()
     }
 
-    /// The new resources of the container, such as `requests.cpu` with `250m`.
-    pub fn resources(&self) -> Vec<(&'static str, &str)> {
-        let amounts = [&self.request, &self.memory, &self.cpu_limit];
-        let all = RESOURCES.into_iter().zip(amounts);
-        all.filter_map(|(path, it)| Some((path, &*it.as_ref()?.to)))
-            .collect()
+    /// Whether any request or limit changes, so that the pods restart.
+    pub fn changes_pods(&self) -> bool {
+        self.resized_containers().next().is_some()
     }
 
-    /// The manifest of a workload with these resources; `None` if its template lacks the container.
-    pub fn resized(&self, workload: &Value) -> Option<Value> {
-        let containers = &workload["spec"]["template"]["spec"]["containers"];
-        let index = items(containers).position(|it| it["name"] == *self.container)?;
+    /// Whether the result costs less than today's settings.
+    pub fn is_saving(&self) -> bool {
+        self.is_change() && self.after.weighted_pod_hours < self.before.weighted_pod_hours
+    }
 
+    /// The containers that change.
+    pub fn resized_containers(&self) -> impl Iterator<Item = &ContainerSizes> {
+        let all = [&self.main].into_iter().chain(&self.sidecars);
+        all.filter(|container| container.changes().next().is_some())
+    }
+
+    /// The path of each new amount in the manifest of a workload; `None` if its template lacks a container.
+    pub fn resources_in(&self, workload: &Value) -> Option<Vec<(String, &str)>> {
+        let mut all = Vec::new();
+        for container in self.resized_containers() {
+            let list = container.list();
+            let index = items(&workload["spec"]["template"]["spec"][list])
+                .position(|own| own["name"] == *container.container)?;
+            let path = format!("spec.template.spec.{list}[{index}].resources");
+            all.extend(
+                container
+                    .changes()
+                    .map(|(resource, amount)| (format!("{path}.{}", resource.path()), &*amount.to)),
+            );
+        }
+        Some(all)
+    }
+
+    /// The manifest of a workload with these resources; `None` if its template lacks a container.
+    pub fn resized(&self, workload: &Value) -> Option<Value> {
         let mut new = workload.clone();
-        for (path, amount) in self.resources() {
-            let path = format!("spec.template.spec.containers[{index}].resources.{path}");
+        for (path, amount) in self.resources_in(workload)? {
             *entry(&mut new, &path)? = amount.into();
         }
         Some(new)
@@ -122,9 +152,18 @@ impl Sizes {
 
     /// The strategic merge patch for the workload; `None` if its resources stay.
     pub fn workload_patch(&self) -> Option<Value> {
-        let containers = json!([{"name": self.container}]);
-        let unchanged = json!({"spec": {"template": {"spec": {"containers": containers}}}});
-
-        self.resized(&unchanged).filter(|it| *it != unchanged)
+        let mut lists = BTreeMap::<_, Vec<_>>::new();
+        for container in self.resized_containers() {
+            lists
+                .entry(container.list())
+                .or_default()
+                .push(json!({"name": container.container}));
+        }
+        self.resized(&json!({"spec": {"template": {"spec": lists}}}))
+            .filter(|_| self.changes_pods())
     }
+}
+
+fn changed<T: PartialEq>(from: T, to: T) -> Option<FromTo<T>> {
+    (from != to).then_some(FromTo { from, to })
 }

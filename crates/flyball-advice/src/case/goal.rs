@@ -29,6 +29,8 @@ pub struct Goal {
     pub seeds: u64,
     /// The paths of `--keep`: fields that must stay as they are, with all below them, such as `spec.metrics[1]`.
     pub fixed: Vec<String>,
+    /// Further such paths, each with its reason as a clause.
+    pub fixed_by_others: Vec<(String, String)>,
     /// Fields of which the load can't show what other values would do, as paths in an HPA. They stay as they are, and no alternative
     /// changes them.
     pub unknown: Vec<String>,
@@ -62,6 +64,7 @@ impl Default for Goal {
             peak_percent: None,
             seeds: 1,
             fixed: Vec::new(),
+            fixed_by_others: Vec::new(),
             unknown: Vec::new(),
             is_whole_record: false,
             start: Start::default(),

@@ -4,23 +4,30 @@
 use std::collections::BTreeMap;
 
 use flyball_api::options::SYNC_PERIOD;
+use flyball_api::simulation::annotations::KEEP;
 use flyball_manifest::change::keda::path_in_scaled_object;
 use flyball_manifest::change::target_paths;
 use flyball_manifest::keda::field_of_scaled_object;
+use flyball_manifest::scaled_workload::ScaledWorkload;
 use serde_json::Value;
 
 use crate::candidate::{MAXIMUM, MINIMUM};
+use crate::sized_value::Resource;
 
 pub(super) const PERIOD: &str = "spec.syncPeriodSeconds";
 
-/// The path of `--keep` that holds both requests and the limit.
+/// The path of `--keep` that holds everything.
+pub const ALL: &str = "all";
+/// The path of `--keep` that holds all requests and limits.
 pub const ALL_RESOURCES: &str = "resources";
 
-pub(crate) const CPU_REQUEST: &str = "requests.cpu";
-pub(crate) const MEMORY_REQUEST: &str = "requests.memory";
-pub(crate) const CPU_LIMIT: &str = "limits.cpu";
-/// The paths of the main container's resources that advice can change.
-pub(crate) const RESOURCES: [&str; 3] = [CPU_REQUEST, MEMORY_REQUEST, CPU_LIMIT];
+/// One annotation of a namespace is for all its workloads, so these paths need not match a field of each.
+const PATHS_OF_SOME_WORKLOADS: [&str; 4] = [
+    "spec.metrics",
+    "spec.triggers",
+    "spec.targetCPUUtilizationPercentage",
+    "spec.replicas",
+];
 
 /// The targets of an autoscaler by their paths in an HPA, each with its path in the user's manifest.
 #[derive(Clone, Debug, Default)]
@@ -39,13 +46,57 @@ pub fn keeps_a_field(path: &str, manifest: &Value) -> bool {
     keeps_a_resource(path) || fields.any(|field| names.covers(path, &field))
 }
 
-/// Whether a path of `--keep` holds a request or the limit, as `requests.cpu`, `resources.requests` and `resources` do.
+/// Whether a path of `--keep` holds a request or a limit, as `requests.cpu`, `resources` and `containers.app.requests` do.
 pub fn keeps_a_resource(path: &str) -> bool {
-    RESOURCES.iter().any(|it| keeps_resource(path, it))
+    let container = path.split('.').nth(1).unwrap_or_default();
+    Resource::ALL
+        .into_iter()
+        .any(|resource| keeps_resource(path, container, resource))
 }
 
-pub(crate) fn keeps_resource(path: &str, resource: &str) -> bool {
-    contains(path, resource) || contains(path, &format!("{ALL_RESOURCES}.{resource}"))
+/// The path of `--keep` that holds only this resource of one container.
+pub fn path_of_resource(container: &str, resource: Resource) -> String {
+    format!("containers.{container}.{}", resource.path())
+}
+
+pub(crate) fn keeps_resource(path: &str, container: &str, resource: Resource) -> bool {
+    let field = resource.path();
+    let names = [
+        field.to_owned(),
+        format!("{ALL_RESOURCES}.{field}"),
+        path_of_resource(container, resource),
+        format!("containers.{container}.{ALL_RESOURCES}.{field}"),
+    ];
+    path == ALL || names.iter().any(|name| contains(path, name))
+}
+
+/// The paths that the annotations of a workload keep, each with its reason. An owner has said no to something, so a misspelled path
+/// keeps everything.
+pub(super) fn of_annotations(workload: &ScaledWorkload) -> Vec<(String, String)> {
+    let manifest = workload.autoscaler.as_ref().unwrap_or(&Value::Null);
+    let is_known = |path: &str| {
+        keeps_a_field(path, manifest)
+            || PATHS_OF_SOME_WORKLOADS
+                .iter()
+                .any(|known| contains(known, path))
+    };
+
+    let mut kept = Vec::new();
+    for (kind, value) in &workload.keep_annotations {
+        for path in value
+            .split(|letter: char| letter == ',' || letter.is_whitespace())
+            .filter(|path| !path.is_empty())
+        {
+            let asked = format!("the annotation {KEEP} of its {kind} asks for that");
+            kept.push(match path {
+                _ if path.eq_ignore_ascii_case(ALL) => (ALL.to_owned(), asked),
+                "spec.replicas" => (MINIMUM.to_owned(), asked),
+                _ if is_known(path) => (path.to_owned(), asked),
+                _ => (ALL.to_owned(), format!("the annotation {KEEP} of its {kind} has the unknown path {path}, and so keeps everything")),
+            });
+        }
+    }
+    kept
 }
 
 impl FieldNames {
@@ -84,7 +135,7 @@ impl FieldNames {
                 .is_some_and(|it| it.starts_with('['))
         };
         let mut names = other.as_deref().into_iter().chain([field]);
-        names.any(|name| contains(path, name) || is_part(name))
+        path == ALL || names.any(|name| contains(path, name) || is_part(name))
     }
 }
 

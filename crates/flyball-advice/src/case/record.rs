@@ -2,8 +2,8 @@
 
 pub mod container;
 pub mod cpu_use;
+pub mod cuts;
 pub mod memory;
-pub mod spread;
 
 use std::collections::BTreeMap;
 
@@ -16,8 +16,7 @@ use flyball_workloads::load::curve::{Nano, UNIT};
 use serde_json::Value;
 
 use self::container::ContainerRecord;
-use self::memory::MemoryRecord;
-use self::spread::SpreadRecord;
+use self::cuts::Cut;
 use crate::load_facts::LoadFacts;
 
 /// Samples are at most a minute apart, give or take the jitter of a scrape. With means of five minutes, a quarter of the lower minimums
@@ -27,6 +26,14 @@ const STEP_SECONDS_MAX: f64 = 66.0;
 const GAPS_MAX: f64 = 0.05;
 
 const DAY_MINUTES: i64 = 1440;
+
+static UNRECORDED_CONTAINER: ContainerRecord = ContainerRecord {
+    cpu: Input::Absent,
+    memory: Input::Absent,
+    peak_without_cache: Input::Absent,
+    oom_kills: Input::Absent,
+    start: Input::Absent,
+};
 
 /// By default, it has nothing but fine samples of CPU usage.
 #[derive(Clone, Debug, Default)]
@@ -43,14 +50,12 @@ pub struct Record {
     pub contradiction: Option<String>,
     /// Each container of the pods, by its name.
     pub containers: BTreeMap<String, ContainerRecord>,
-    /// The working sets.
-    pub memory: Input<MemoryRecord>,
-    /// The names of the containers that were OOM-killed.
-    pub oom_killed: Input<Vec<String>>,
-    /// How pods have started.
-    pub start: Input<StartRecord>,
-    /// What the load of a replay leaves out.
-    pub spread: Input<SpreadRecord>,
+    /// Whether a replay of today's autoscaler has other replicas than the record. Only rules without a replay can then allow a change.
+    pub is_misfit: bool,
+    /// The mean number of pods, if no replay explains it: something else scales the workload, or the replay is a misfit.
+    pub unexplained_pods: Option<f64>,
+    /// The values that were lowered before.
+    pub cuts: Vec<Cut>,
     /// The platform of the nodes that the series name.
     pub platform: Input<Option<Platform>>,
     /// The main container's part of the recorded CPU usage, from 0 to 1.
@@ -68,7 +73,7 @@ pub struct RecordGap {
     pub is_busiest: bool,
 }
 
-/// How the main container has started.
+/// How a container has started.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct StartRecord {
     /// The time until its pod was ready.
@@ -100,6 +105,11 @@ pub enum CpuRecord {
 }
 
 impl Record {
+    /// The past of the container with this name.
+    pub(crate) fn container(&self, name: &str) -> &ContainerRecord {
+        self.containers.get(name).unwrap_or(&UNRECORDED_CONTAINER)
+    }
+
     pub(super) fn of_scenario(workload: &Value, facts: &LoadFacts) -> Self {
         let points = items(&workload["load"]["cpu"]["points"]);
         let times: Vec<_> = points.filter_map(|point| point[0].as_f64()).collect();

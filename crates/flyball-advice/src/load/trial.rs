@@ -98,11 +98,11 @@ impl Trial {
         Arc::make_mut(&mut self.world.workloads[self.world.autoscalers[self.at].target])
     }
 
-    /// The same load with another autoscaler, and with other requests if there is a `resize`.
+    /// The same load with another autoscaler, and with other requests if there are `resizes`.
     pub(crate) fn with(
         &self,
         hpa: &HorizontalPodAutoscaler,
-        resize: Option<Resize<'_>>,
+        resizes: &[Resize<'_>],
         yardstick: &Yardstick,
     ) -> Self {
         let mut trial = Self {
@@ -118,13 +118,15 @@ impl Trial {
         }
 
         // Other requests change the capacity of a pod. Another target doesn't, so the new autoscaler comes later.
-        if let Some(resize) = resize {
-            trial.add_requests(resize);
+        if !resizes.is_empty() {
+            for resize in resizes {
+                trial.add_requests(*resize);
+            }
             trial.capacity =
                 Capacity::of(&trial.world, self.at, yardstick).unwrap_or(trial.capacity);
         }
         trial.world.autoscalers[self.at] = new;
-        if resize.is_some() {
+        if !resizes.is_empty() {
             trial.start_at_target();
         }
         trial

@@ -1,18 +1,24 @@
-//! The search for sizes: the CPU request, the memory request, the minimum and the maximum. They spend the same reserve as a higher target
-//! and a shorter window, so each candidate has all of them, and is accepted or rejected whole. A run at most halves a value.
+//! The search for sizes: the requests of each container, the minimum and the maximum. They spend the same reserve as a higher target and a
+//! shorter window, so each candidate has all of them, and is accepted or rejected whole.
+//!
+//! What is too small rises first (`fixes`). On top of that, the cheapest cut wins: one that the minimum of pods holds alone (`at_minimum`),
+//! or one that relies on the autoscaler (`smaller`), if that is clearly cheaper.
 
+mod at_minimum;
+pub(crate) mod fixes;
 mod larger;
 pub(crate) mod memory;
 pub(crate) mod smaller;
 
 use flyball_manifest::scaled_workload::Input;
 
+use self::fixes::{Fix, with_fixes};
 use self::smaller::SmallerSizes;
 use crate::candidate::Candidate;
 use crate::case::Case;
 use crate::rules::change::Change;
 
-/// New sizes must leave at most this part of the pods' cost. Smaller savings are near the load, and did harm in later weeks.
+/// A cut must leave at most this part of a request, and of the pods' cost. Smaller savings are near the load, and did harm in later weeks.
 pub(crate) const WORTH_A_CHANGE: f64 = 0.9;
 
 /// What is advised.
@@ -24,17 +30,39 @@ pub(crate) struct Choice {
     pub whole: Candidate,
     /// What the rules have measured `whole` against.
     pub reference: Candidate,
+    /// What is too small today, also if a rule keeps it from rising.
+    pub fixes: Vec<Fix>,
 }
 
-impl Choice {
-    fn new(settings: &Candidate, whole: Candidate, reference: &Candidate) -> Self {
+/// Settings on which sizes can build.
+#[derive(Clone, Debug)]
+struct Base {
+    /// With today's pods.
+    settings: Candidate,
+    /// With the fixes.
+    fixed: Candidate,
+}
+
+impl Base {
+    fn new(case: &Case, settings: &Candidate, fixes: &[Fix]) -> Self {
         Self {
             settings: settings.clone(),
-            whole,
-            reference: reference.clone(),
+            fixed: with_fixes(case, settings, fixes),
         }
     }
 
+    /// The choice of sizes that the rules have measured against this base.
+    fn choice(&self, whole: Candidate) -> Choice {
+        Choice {
+            settings: self.settings.clone(),
+            whole,
+            reference: self.fixed.clone(),
+            fixes: Vec::new(),
+        }
+    }
+}
+
+impl Choice {
     /// The change that the rules have accepted.
     pub(crate) fn change<'c>(&'c self, case: &'c Case) -> Change<'c> {
         Change::advised(case, &self.reference, &self.whole)
@@ -56,16 +84,11 @@ impl Choice {
 /// The cheapest accepted candidate that builds on the best `settings`. Unless the user has selected those, sizes can take the place of
 /// their cheaper fields.
 pub(crate) fn choose(case: &Case, settings: &Candidate, is_selected: bool) -> Choice {
-    let unsized_choice = Choice::new(settings, settings.clone(), settings);
     if !case.is_sized() {
-        return unsized_choice;
+        return Base::new(case, settings, &[]).choice(settings.clone());
     }
-    if let Some(whole) = case
-        .with_twice_the_cpu_limit(settings)
-        .filter(|whole| Change::advised(case, settings, whole).is_accepted())
-    {
-        return Choice::new(settings, whole, settings);
-    }
+    let fixes = fixes::propose(case, settings);
+    let best = Base::new(case, settings, &fixes);
 
     let mut plain = settings.set.clone();
     for field in case
@@ -77,53 +100,78 @@ pub(crate) fn choose(case: &Case, settings: &Candidate, is_selected: bool) -> Ch
     let plain = Some(case.candidate(plain)).filter(|plain| {
         plain == settings || Change::advised(case, &case.unchanged, plain).is_accepted()
     });
-    let plain = plain.as_ref().unwrap_or(settings);
+    let plain = Base::new(case, plain.as_ref().unwrap_or(settings), &fixes);
 
-    let less_memory = memory::with_smallest_request(case, settings, |new| {
-        Change::advised(case, settings, new).is_accepted()
-    });
-    let best = if case.pod_weight(&less_memory) <= WORTH_A_CHANGE {
-        Choice::new(settings, less_memory, settings)
-    } else {
-        unsized_choice
-    };
-
-    let other_pods = SmallerSizes::new(case, plain, &best)
-        .run(settings)
-        .or_else(|| larger::propose(case, settings, &best.whole));
-    let proposals = other_pods
-        .into_iter()
-        .chain(memory::letting_idle_pods_go(case, plain));
-
-    let cost = |choice: &Choice| case.cost(&choice.whole).total;
-    proposals.fold(best, |best, other| {
-        if cost(&other) < cost(&best) {
+    let cost = |choice: &Choice| case.cost(&choice.whole);
+    let cheaper = |one: Choice, other: Choice| {
+        if cost(&other).total < cost(&one).total {
             other
         } else {
-            best
+            one
         }
-    })
+    };
+
+    let less_memory = best.choice(memory::with_smallest_requests(
+        case,
+        &best.fixed,
+        &best.fixed,
+    ));
+    let by_use = at_minimum::propose(case, &plain).fold(less_memory, cheaper);
+    let scaling = SmallerSizes::new(case, &plain, &by_use).run(&best);
+
+    // Pods that restart for a fix can take a small cut along.
+    let uncut = best.choice(best.fixed.clone());
+    let is_worth_it =
+        best.fixed != best.settings || cost(&by_use).pods <= WORTH_A_CHANGE * cost(&uncut).pods;
+    let chosen = if is_worth_it { by_use } else { uncut };
+
+    let other_pods = scaling.or_else(|| larger::propose(case, &best, &chosen.whole));
+    let proposals = other_pods
+        .into_iter()
+        .chain(memory::letting_idle_pods_go(case, &plain));
+    Choice {
+        fixes,
+        ..proposals.fold(chosen, cheaper)
+    }
+}
+
+/// The candidate with the smallest of these `amounts` that is accepted. No rule that accepts an amount rejects a larger one.
+fn smallest_accepted(
+    case: &Case,
+    reference: &Candidate,
+    amounts: &[i64],
+    with: impl Fn(i64) -> Candidate,
+    is_wanted: fn(Change<'_>) -> bool,
+) -> Option<Candidate> {
+    let passes = |amount: &i64, passes: fn(Change<'_>) -> bool| {
+        let new = with(*amount);
+        let change = Change::advised(case, reference, &new);
+        is_wanted(change) && passes(change)
+    };
+    let is_unbarred = |amount: &i64| passes(amount, |change| change.bar().is_none());
+    let is_accepted = |amount: &i64| passes(amount, |change| change.is_accepted());
+
+    // A replay is dear, and usually agrees with the rules that need none.
+    amounts.last().filter(|largest| is_unbarred(largest))?;
+    let open = &amounts[amounts.partition_point(|amount| !is_unbarred(amount))..];
+    let amount = open
+        .first()
+        .filter(|smallest| is_accepted(smallest))
+        .or_else(|| {
+            open.last().filter(|largest| is_accepted(largest))?;
+            open.get(open.partition_point(|amount| !is_accepted(amount)))
+        });
+    amount.copied().map(with)
 }
 
 impl Case {
     /// Whether the input can say anything about any size.
     pub(crate) fn is_sized(&self) -> bool {
-        let has_memory = self.record.memory != Input::Absent;
+        let main = self.main_record();
+        let has_usage = main.memory != Input::Absent || main.cpu != Input::Absent;
         let is_possible =
             self.goal.wants_sizes && self.workload.main().is_some() && !self.is_paused;
 
-        is_possible
-            && (self.has_cpu_usage() || has_memory || self.pods_without_memory_metric().is_some())
-    }
-
-    /// For pods that are at a CPU limit which leaves them little room above their request.
-    pub(crate) fn with_twice_the_cpu_limit(&self, candidate: &Candidate) -> Option<Candidate> {
-        self.seconds_at_cpu_limit()?;
-        let main = candidate.main();
-        let limit = main
-            .cpu_limit
-            .filter(|limit| *limit < 2 * main.cpu_request)?;
-
-        Some(candidate.resized(|main| main.cpu_limit = Some(2 * limit)))
+        is_possible && (has_usage || self.pods_without_memory_metric().is_some())
     }
 }

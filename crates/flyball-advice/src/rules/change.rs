@@ -16,8 +16,8 @@ pub(crate) struct Change<'c> {
     pub case: &'c Case,
     /// Today's settings and sizes.
     pub today: &'c Candidate,
-    /// What a saving is measured against. It has today's pods. For new sizes, it has the settings that remove overload, because those
-    /// sizes must not bring that back.
+    /// What a cut is measured against. For new sizes, it has the settings that remove overload and the values that had to rise, because
+    /// those sizes must not bring that trouble back.
     pub reference: &'c Candidate,
     /// The best candidate before this step of a search, which the step has to improve on. It is the reference if there is no step.
     pub before: &'c Candidate,
@@ -125,17 +125,24 @@ impl<'c> Change<'c> {
         self.case.workload_of(self.new)
     }
 
-    /// What a container of the new candidate is today. One with a new name in the place of a lost one still runs the same program.
-    pub(super) fn todays_container(
-        self,
-        new: &ContainerResources,
-    ) -> Option<&'c ContainerResources> {
-        let mut places = self.new.containers.iter().zip(&self.today.containers);
+    /// What a container of the new candidate is in the reference. One with a new name in the place of a lost one still runs the same program.
+    pub(super) fn old_container(self, new: &ContainerResources) -> Option<&'c ContainerResources> {
+        let mut places = self.new.containers.iter().zip(&self.reference.containers);
         let renamed = places
             .find(|(own, old)| own.name == new.name && self.new.container(&old.name).is_none());
-        self.today
+        self.reference
             .container(&new.name)
             .or_else(|| renamed.map(|(_, old)| old))
+    }
+
+    /// Each container of the new candidate that is no new one, with what it is in the reference.
+    pub(super) fn container_pairs(
+        self,
+    ) -> impl Iterator<Item = (&'c ContainerResources, &'c ContainerResources)> {
+        self.new
+            .containers
+            .iter()
+            .filter_map(move |new| Some((new, self.old_container(new)?)))
     }
 
     /// Fails if the new candidate has a `problem`. A user's change only fails if today's doesn't have it, too.
@@ -148,9 +155,18 @@ impl<'c> Change<'c> {
 
     /// How many times today's highest load a pod gets.
     pub(super) fn more_load(self) -> f64 {
-        let has_same_pods = self.new.main().cpu_request == self.today.main().cpu_request
-            && self.new.main().memory_request <= self.today.main().memory_request;
-        if has_same_pods && self.new.autoscaler.hpa.spec == self.today.autoscaler.hpa.spec {
+        let Self { today, new, .. } = self;
+        let has_same_requests = new
+            .containers
+            .iter()
+            .zip(&today.containers)
+            .all(|(new, old)| {
+                new.cpu_request == old.cpu_request && new.memory_request <= old.memory_request
+            });
+        let keeps_its_pods = has_same_requests
+            || !new.has_autoscaler
+            || !(new.scales_on("cpu") || new.scales_on("memory"));
+        if keeps_its_pods && new.autoscaler.hpa.spec == today.autoscaler.hpa.spec {
             return 1.0;
         }
 

@@ -78,6 +78,19 @@ pub(super) fn fail_for(why: Option<String>) -> Check {
     why.map_or(Ok(()), |why| Err(Finding::failed(why)))
 }
 
+/// The result for several containers. What one of them can't show must not hide that another fails.
+pub(super) fn worst(checks: impl Iterator<Item = Check>) -> Check {
+    let rank = |finding: &Finding| match finding {
+        Finding::Failed(..) => 0,
+        Finding::NotChecked(Unchecked::Unreadable(_) | Unchecked::Missing(_)) => 1,
+        Finding::NotChecked(Unchecked::BeyondInput(_)) => 2,
+    };
+    checks
+        .filter_map(Result::err)
+        .min_by_key(rank)
+        .map_or(Ok(()), Err)
+}
+
 /// An input without which the change must not go on. `why_absent` is the clause for a source that lacks it.
 pub(super) fn required<'i, T>(input: &'i Input<T>, why_absent: &str) -> Result<&'i T, Finding> {
     match input {

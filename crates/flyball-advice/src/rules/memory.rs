@@ -1,22 +1,18 @@
 //! The rules for memory. The kubelet first evicts the pods that use more than they request.
 //!
-//! No margin is always enough, so advice never lowers the limit. The margins were chosen on 1,042 pairs of weeks of virtual machines.
+//! No margin is always enough, so advice never lowers the limit.
 
-use flyball_api::pod::admitted::ResourceBound;
 use flyball_core::metric::Aim;
 use flyball_manifest::scaled_workload::Input;
 use flyball_manifest::scaled_workload::container::ContainerResources;
 use flyball_sim::number::float;
 
 use super::change::{Change, Origin};
-use super::finding::{Check, Finding, fail_if, named_if_absent, required};
+use super::finding::{Check, Finding, fail_if, named_if_absent, required, worst};
 use super::when;
 use crate::candidate::Candidate;
 use crate::case::Case;
-use crate::case::record::memory::{DAY_HOURS, MIB, MemoryRecord, RECORD_HOURS, memory_in_words};
-
-/// The margins above the peak, by the hours of the record. A few hours may be missing.
-const MARGINS: [(usize, f64); 2] = [(RECORD_HOURS - 12, 1.3), (7 * DAY_HOURS - 6, 1.5)];
+use crate::case::record::memory::{MIB, MemoryRecord, memory_in_words};
 
 const SMALLEST_REQUEST: f64 = 64.0 * MIB;
 
@@ -30,76 +26,73 @@ const FREEZE_DAYS: f64 = 21.0;
 /// From this many times the recorded load of a pod on, its memory may be higher, too.
 const MORE_LOAD: f64 = 1.1;
 /// The margin for a peak that is compared with a limit or a target.
-const RESERVE: f64 = 1.1;
+pub(crate) const RESERVE: f64 = 1.1;
 
 const NO_RECORD: &str = "the input has no memory usage of single pods";
 
-/// A record that is long enough for a smaller request.
-struct LongRecord<'r> {
-    record: &'r MemoryRecord,
-    margin: f64,
-    daily_gain: f64,
-}
+/// A record that is long enough for a smaller request, and the part of its memory that the container gains each day.
+fn long_record<'c>(case: &'c Case, container: &str) -> Result<(&'c MemoryRecord, f64), Finding> {
+    let record = required(&case.record.container(container).memory, NO_RECORD)?;
+    if !record.has_a_week() {
+        return Err(Finding::missing(
+            "a smaller memory request needs a week of memory usage",
+        ));
+    }
 
-fn long_record(case: &Case) -> Result<LongRecord<'_>, Finding> {
-    let record = required(&case.record.memory, NO_RECORD)?;
-    let margin = MARGINS
-        .into_iter()
-        .find(|(hours, _)| record.hourly_peaks.len() >= *hours);
-
-    Ok(LongRecord {
+    let daily_gain = record.daily_gain();
+    Ok((
         record,
-        margin: margin
-            .ok_or_else(|| {
-                Finding::missing("a smaller memory request needs a week of memory usage")
-            })?
-            .1,
-        daily_gain: record.daily_gain().ok_or_else(|| {
+        daily_gain.ok_or_else(|| {
             Finding::missing("no container has lived for 60 hours, so a leak would not show")
         })?,
-    })
+    ))
 }
 
 impl Case {
     /// Whether the record or a present pod shows an OOM kill of this container.
     pub(crate) fn was_oom_killed(&self, container: &str) -> bool {
-        let of_pods = self.workload.pods.read().map(|pods| &pods.oom_killed);
-        self.record
-            .oom_killed
-            .read()
-            .into_iter()
-            .chain(of_pods)
-            .flatten()
-            .any(|name| name == container)
+        let recorded = self.record.container(container).oom_kills.read();
+        recorded.is_some_and(|kills| !kills.is_empty()) || self.has_oom_killed_pod(container)
     }
 
-    /// The smallest request with which no memory target keeps one pod more than a candidate's minimum, if the main container has this `peak`.
-    pub(crate) fn silent_memory_request(&self, candidate: &Candidate, peak: f64) -> f64 {
-        let main = candidate.main();
+    /// Whether the last end of this container in a present pod was an OOM kill.
+    pub(crate) fn has_oom_killed_pod(&self, container: &str) -> bool {
+        self.workload
+            .pods
+            .read()
+            .is_some_and(|pods| pods.oom_killed.iter().any(|name| name == container))
+    }
+
+    /// The highest working set of a container; 0 if it is not recorded.
+    pub(crate) fn memory_peak(&self, container: &str) -> f64 {
+        self.record
+            .container(container)
+            .memory
+            .read()
+            .map_or(0.0, MemoryRecord::peak)
+    }
+
+    /// The bytes that a candidate's requests lack until no memory target keeps one pod more than its minimum, if the main container has
+    /// this `peak`.
+    pub(crate) fn lack_for_memory_target(&self, candidate: &Candidate, peak: f64) -> f64 {
         let pods = f64::from(candidate.minimum().max(1));
         let part = pods / (pods + 1.0);
 
-        let peaks = self
-            .record
-            .memory
-            .read()
-            .into_iter()
-            .flat_map(|record| &record.peaks);
-        let used_by_others: f64 = peaks
-            .filter(|(name, _)| **name != main.name)
-            .map(|(_, peak)| peak)
-            .sum();
-        let pod = self.workload_of(candidate).pod_with(&candidate.containers);
-        let requested_by_others = float(
-            pod.total(ResourceBound::Request, "memory").unwrap_or(0) / 1000 - main.memory_request,
-        );
-
-        let needed = candidate.metrics_of("memory").map(|metric| {
-            let (used, requested) = match metric.container() {
-                None => (RESERVE * peak + used_by_others, requested_by_others),
-                Some(name) if **name == *main.name => (RESERVE * peak, 0.0),
-                Some(_) => return 0.0,
+        let lacks = candidate.metrics_of("memory").map(|metric| {
+            let is_measured = |container: &&ContainerResources| {
+                metric
+                    .container()
+                    .is_none_or(|name| **name == *container.name)
             };
+            let (mut used, mut requested) = (0.0, 0.0);
+            for container in candidate.containers.iter().filter(is_measured) {
+                used += if container == candidate.main() {
+                    RESERVE * peak
+                } else {
+                    self.memory_peak(&container.name)
+                };
+                requested += float(container.memory_request);
+            }
 
             match metric.aim() {
                 Aim::Utilization(percent) => used / (f64::from(percent) / 100.0 * part) - requested,
@@ -107,7 +100,7 @@ impl Case {
                 _ => 0.0,
             }
         });
-        needed.fold(0.0, f64::max)
+        lacks.fold(0.0, f64::max)
     }
 
     /// The main container's peak if a pod gets `more` times the load. Only a long life without a kill shows a part that doesn't grow.
@@ -122,43 +115,49 @@ pub(super) fn check_oom_kills(change: Change<'_>) -> Check {
     const SUBJECT: &str = "OOM kills";
     let case = change.case;
 
-    when::with_less_memory(change).try_for_each(|(new, old)| {
+    worst(when::with_less_memory(change).map(|(new, old)| {
         fail_if(case.was_oom_killed(&old.name), || {
             format!(
                 "the container {} was OOM-killed, so its real peak is unknown",
                 new.name
             )
-        })
-    })?;
+        })?;
 
-    match (&case.record.oom_killed, &case.workload.pods) {
-        (Input::Absent, Input::Read(_)) => Err(Finding::beyond_input("OOM kills of earlier pods")),
-        (Input::Absent, pods) => named_if_absent(pods, SUBJECT).map(drop),
-        (recorded, _) => named_if_absent(recorded, SUBJECT).map(drop),
-    }
+        match (
+            &case.record.container(&old.name).oom_kills,
+            &case.workload.pods,
+        ) {
+            (Input::Absent, Input::Read(_)) => {
+                Err(Finding::beyond_input("OOM kills of earlier pods"))
+            }
+            (Input::Absent, pods) => named_if_absent(pods, SUBJECT).map(drop),
+            (recorded, _) => named_if_absent(recorded, SUBJECT).map(drop),
+        }
+    }))
 }
 
 pub(super) fn check_record(change: Change<'_>) -> Check {
-    long_record(change.case).map(drop)
+    when::with_lower_memory_request(change)
+        .try_for_each(|(_, old)| long_record(change.case, &old.name).map(drop))
 }
 
 pub(super) fn check_growth(change: Change<'_>) -> Check {
-    let LongRecord {
-        record, daily_gain, ..
-    } = long_record(change.case)?;
-    let trend = record.trend();
+    when::with_lower_memory_request(change).try_for_each(|(_, old)| {
+        let (record, daily_gain) = long_record(change.case, &old.name)?;
+        let trend = record.trend();
 
-    fail_if(trend > TREND, || {
-        format!(
-            "the daily peak of memory has risen by {:.0}%",
-            (trend - 1.0) * 100.0
-        )
-    })?;
-    fail_if(daily_gain > LEAK_PER_DAY, || {
-        format!(
-            "a container gains {:.0}% of memory a day, which may be a leak",
-            daily_gain * 100.0
-        )
+        fail_if(trend > TREND, || {
+            format!(
+                "the daily peak of memory has risen by {:.0}%",
+                (trend - 1.0) * 100.0
+            )
+        })?;
+        fail_if(daily_gain > LEAK_PER_DAY, || {
+            format!(
+                "a container gains {:.0}% of memory a day, which may be a leak",
+                daily_gain * 100.0
+            )
+        })
     })
 }
 
@@ -192,7 +191,7 @@ pub(super) fn check_heap(change: Change<'_>) -> Check {
             Err(why) => return Err(Finding::missing(why)),
         };
         let old = change
-            .todays_container(new)
+            .old_container(new)
             .and_then(|old| case.workload.container(&old.name));
         let todays_heap = old.map_or(Ok(0.0), |old| {
             old.jvm.committed_heap(old.resources.memory_limit)
@@ -244,53 +243,50 @@ fn reserved_memory(container: &ContainerResources) -> f64 {
 
 /// A committed heap counts as a peak.
 pub(super) fn check_margin(change: Change<'_>) -> Check {
-    let LongRecord {
-        record,
-        margin,
-        daily_gain,
-    } = long_record(change.case)?;
-    let main = change.new.main();
-    let margin = margin.max(RESERVE * (1.0 + daily_gain * FREEZE_DAYS));
-    let request = float(main.memory_request);
+    when::with_lower_memory_request(change).try_for_each(|(new, old)| {
+        let (record, daily_gain) = long_record(change.case, &old.name)?;
+        let margin = record
+            .margin()
+            .max(RESERVE * (1.0 + daily_gain * FREEZE_DAYS));
+        let request = float(new.memory_request);
+        fail_if(
+            request < (margin * record.peak()).max(SMALLEST_REQUEST),
+            || {
+                format!(
+                    "pods use up to {}, and need a margin",
+                    memory_in_words(record.peak())
+                )
+            },
+        )?;
 
-    fail_if(
-        request < (margin * record.peak()).max(SMALLEST_REQUEST),
-        || {
+        let container = change.workload().container(&new.name);
+        let heap = container
+            .and_then(|container| container.jvm.committed_heap(new.memory_limit).ok())
+            .unwrap_or(0.0);
+        fail_if(request < margin * heap, || {
             format!(
-                "pods use up to {}, and need a margin",
-                memory_in_words(record.peak())
+                "its JVM commits a heap of {}, and needs a margin",
+                memory_in_words(heap)
             )
-        },
-    )?;
-
-    let heap = change
-        .workload()
-        .main()
-        .and_then(|container| container.jvm.committed_heap(main.memory_limit).ok());
-    let heap = heap.unwrap_or(0.0);
-    fail_if(request < margin * heap, || {
-        format!(
-            "its JVM commits a heap of {}, and needs a margin",
-            memory_in_words(heap)
-        )
+        })
     })
 }
 
 pub(super) fn check_usage(change: Change<'_>) -> Check {
-    let record = named_if_absent(&change.case.record.memory, "the usage of memory")?;
+    named_if_absent(&change.case.main_record().memory, "the usage of memory")?;
 
     when::with_less_memory(change).try_for_each(|(new, old)| {
         let name = &old.name;
-        let peak = record.peaks.get(name).ok_or_else(|| Finding::missing(format!("the record has no memory usage of the container {name}")))?;
-        let used = memory_in_words(*peak);
+        let peak = required(&change.case.record.container(name).memory, &format!("the record has no memory usage of the container {name}"))?.peak();
+        let used = memory_in_words(peak);
 
         let limit = new.memory_limit.filter(|_| new.memory_limit != old.memory_limit).map_or(f64::INFINITY, float);
-        fail_if(limit < *peak, || {
+        fail_if(limit < peak, || {
             format!("the container {name} has used {used} of memory, and would be OOM-killed at its limit of {}", memory_in_words(limit))
         })?;
 
         let request = float(new.memory_request);
-        fail_if(new.memory_request < old.memory_request && request < *peak, || {
+        fail_if(new.memory_request < old.memory_request && request < peak, || {
             format!("the container {name} has used {used} of memory, so with a request of {}, a full node evicts its pods first", memory_in_words(request))
         })
     })
@@ -308,8 +304,11 @@ pub(super) fn check_busier_pods(change: Change<'_>) -> Check {
     fail_if(when::lowers_memory_request(change), || {
         format!("a pod gets {percent:.0}% more load than in the record")
     })?;
-    let record = named_if_absent(&change.case.record.memory, "the memory of busier pods")?;
-    if let Input::Unread(why) = &change.case.record.oom_killed {
+    let record = named_if_absent(
+        &change.case.main_record().memory,
+        "the memory of busier pods",
+    )?;
+    if let Input::Unread(why) = &change.case.main_record().oom_kills {
         return Err(Finding::unreadable(why));
     }
 
@@ -328,7 +327,7 @@ pub(super) fn check_busier_pods(change: Change<'_>) -> Check {
 
     change.new.containers.iter().skip(1).try_for_each(|sidecar| {
         let name = &sidecar.name;
-        let needed = RESERVE * more * record.peaks.get(name).copied().unwrap_or(0.0);
+        let needed = RESERVE * more * change.case.memory_peak(name);
         fail_if(sidecar.memory_limit.is_some_and(|limit| needed > float(limit)), || {
             format!("a pod would get {percent:.0}% more load, and its container {name} might then need {} of memory", memory_in_words(needed))
         })
@@ -338,7 +337,7 @@ pub(super) fn check_busier_pods(change: Change<'_>) -> Check {
 /// A larger request lets a memory target remove pods. It adds them again if fewer ones need more memory, but the limit must bear that
 /// until then.
 pub(super) fn check_limit_of_fewer_pods(change: Change<'_>) -> Check {
-    let record = required(&change.case.record.memory, NO_RECORD)?;
+    let record = required(&change.case.main_record().memory, NO_RECORD)?;
     let main = change.new.main();
     let needed = record.peak_with(change.more_load(), record.lowest());
 
@@ -357,12 +356,11 @@ pub(super) fn check_limit_of_fewer_pods(change: Change<'_>) -> Check {
 pub(super) fn check_target(change: Change<'_>) -> Check {
     let case = change.case;
     let record = required(
-        &case.record.memory,
+        &case.main_record().memory,
         "it also scales on memory, and the input doesn't show how much of that other pods would use",
     )?;
     let holds_pods = |candidate: &Candidate, more| {
-        float(candidate.main().memory_request)
-            < case.silent_memory_request(candidate, case.memory_peak_with(record, more))
+        case.lack_for_memory_target(candidate, case.memory_peak_with(record, more)) > 0.0
     };
 
     let is_known_today = change.origin == Origin::User && holds_pods(change.today, 1.0);

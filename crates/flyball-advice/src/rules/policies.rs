@@ -3,15 +3,20 @@
 use flyball_api::pod::limit_range::{BrokenConstraint, broken_constraints};
 use flyball_api::pod::quota::QuotaRoom;
 use flyball_manifest::scaled_workload::Input;
-use flyball_sim::number::count;
+use flyball_sim::figures::cost::PodSize;
+use flyball_sim::number::{count, float, integer32};
 
 use super::change::{Change, Origin};
 use super::finding::{Check, Finding, fail_for, fail_if, named_if_absent};
 use super::when;
 use crate::candidate::Candidate;
 use crate::case::Case;
+use crate::sized_value::Resource;
 
 const QUOTAS: &str = "ResourceQuotas";
+
+/// The part of a node that one pod can get. DaemonSets take the rest.
+const OF_NODE: f64 = 0.9;
 
 /// An API server refuses such a workload.
 pub(super) fn check_own_limits(change: Change<'_>) -> Check {
@@ -143,23 +148,26 @@ fn quota_fit(case: &Case, candidate: &Candidate) -> Option<QuotaFit> {
 
 /// New sizes must leave the quotas room for all autoscalers of the namespace at their maximums, with the whole surge of a rollout.
 ///
-/// Each of them may get a higher maximum in the same run, so this one only takes an equal share of the free room.
+/// Each workload may get a higher maximum or larger pods in the same run, so this one only takes an equal share of the free room.
 pub(super) fn check_shared_quota(change: Change<'_>) -> Check {
     let Change {
         case, today, new, ..
     } = change;
-    let changes_pods =
-        new.main().cpu_request != today.main().cpu_request || when::advises_more_memory(change);
-    let changes_limit = new.main().cpu_limit != today.main().cpu_limit;
+    let changes_pods = when::may_need_more_pods(change) || when::advises_untried_size(change);
+    let changed_limit = [Resource::CpuLimit, Resource::MemoryLimit]
+        .into_iter()
+        .find(|limit| growth(change, *limit) > 0.0);
 
     // A quota that is too small already is no reason to leave the pods throttled, unless the limit is what it counts.
     let quotas = match &case.workload.quotas {
         Input::Read(Some(quotas))
-            if changes_pods || changes_limit && quotas.counts("limits.cpu") =>
+            if changes_pods || changed_limit.is_some_and(|limit| quotas.counts(limit.path())) =>
         {
             quotas
         }
-        other if changes_pods || changes_limit => return named_if_absent(other, QUOTAS).map(drop),
+        other if changes_pods || changed_limit.is_some() => {
+            return named_if_absent(other, QUOTAS).map(drop);
+        }
         _ => return Ok(()),
     };
 
@@ -171,11 +179,59 @@ pub(super) fn check_shared_quota(change: Change<'_>) -> Check {
     }))?;
 
     let own = quotas.neighbours.len();
-    let growth = maximum.saturating_sub(today.maximum()).max(0);
+    let more_pods = maximum
+        .saturating_sub(today.maximum())
+        .max(0)
+        .saturating_mul(count(own));
+    let counted = Resource::ALL
+        .into_iter()
+        .filter(|resource| quotas.counts(resource.path()));
+    let larger = counted
+        .map(|resource| growth(change, resource))
+        .fold(0.0, f64::max);
+    let larger_pods =
+        integer32((larger * f64::from(pods) * f64::from(count(quotas.other_workloads()))).ceil());
+
+    let with_shares = pods.saturating_add(more_pods).saturating_add(larger_pods);
+    fail_for(room.allowed().filter(|allowed| allowed.pods < pods.saturating_add(larger_pods)).map(|allowed| {
+        format!("the ResourceQuota {} has too little room if the other workloads of the namespace grow as much", allowed.quota)
+    }))?;
     let mut rooms = quotas.neighbours.clone();
-    rooms.push((room, pods.saturating_add(growth.saturating_mul(count(own)))));
+    rooms.push((room, with_shares));
 
     QuotaRoom::overbooked(&rooms).into_iter().try_for_each(|(name, users)| {
         fail_if(users.contains(&own), || format!("the ResourceQuota {name} has too little room for the maximums of the namespace and their rollouts"))
     })
+}
+
+/// The part of a pod's new amount that is more than today's.
+fn growth(change: Change<'_>, resource: Resource) -> f64 {
+    let total = |candidate: &Candidate| {
+        float(
+            candidate
+                .containers
+                .iter()
+                .map(|container| resource.of(container))
+                .sum(),
+        )
+    };
+    (total(change.new) - total(change.today)).max(0.0) / total(change.new).max(1.0)
+}
+
+/// A pod that fits no node stays pending.
+pub(super) fn check_nodes(change: Change<'_>) -> Check {
+    let nodes = named_if_absent(&change.workload().nodes, "the size of nodes")?;
+    let [new, old] = [change.new, change.today].map(|candidate| change.case.pod_size(candidate));
+
+    let fits = nodes.iter().any(|node| {
+        let room = PodSize {
+            cores: OF_NODE * float(node.cpu) / 1000.0,
+            bytes: OF_NODE * float(node.memory),
+        };
+        new.cores <= room.cores.max(old.cores) && new.bytes <= room.bytes.max(old.bytes)
+    });
+    fail_if(
+        !fits,
+        || "such a pod would not fit on the nodes on which it runs today",
+    )
 }

@@ -22,11 +22,19 @@ impl Case {
         &self.simulated_target(candidate).availability
     }
 
-    /// The lowest minimum from this one on that the budgets, the rollouts and the zones allow; `None` if that is today's.
-    pub(crate) fn lowest_available_minimum(&self, lowest: i32) -> Option<i32> {
-        let today = &self.unchanged;
-        self.availability(today)
-            .lowest(lowest..today.minimum(), self.pods_for_peak(today))
+    /// The lowest minimum from this one on that the budgets, the rollouts and the zones allow; `None` if that is the candidate's own.
+    pub(crate) fn lowest_available_minimum(
+        &self,
+        candidate: &Candidate,
+        lowest: i32,
+    ) -> Option<i32> {
+        self.availability(candidate)
+            .lowest(lowest..candidate.minimum(), self.pods_for_peak(candidate))
+    }
+
+    /// Whether its owners have chosen one number of pods.
+    pub(crate) fn has_fixed_bounds(&self) -> bool {
+        self.unchanged.maximum() <= self.unchanged.minimum().max(1)
     }
 
     /// The pods of a candidate whose CPU requests the highest load fills; 0 if that is not known.
@@ -124,7 +132,7 @@ pub(super) fn check_room_for_more_pods(change: Change<'_>) -> Check {
         || "a smaller one needs more pods, and an anti-affinity or a host port may leave no node for them",
     )?;
     fail_if(
-        change.today.maximum() <= change.today.minimum().max(1),
+        change.case.has_fixed_bounds(),
         || "a smaller one needs a higher maximum, and a fixed number of pods usually has a reason",
     )
 }

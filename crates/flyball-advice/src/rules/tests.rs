@@ -10,10 +10,13 @@ use super::change::Change;
 use super::finding::{Finding, Objection, Unchecked};
 use crate::candidate::{Candidate, MAXIMUM, MINIMUM};
 use crate::case::Case;
+use crate::case::record::cuts::CutState;
 use crate::case::record::memory::{MIB, MemoryRecord, RECORD_HOURS};
 use crate::case::record::{CpuRecord, RecordGap};
+use crate::propose::first_autoscaler;
 use crate::review::proposed_candidate;
 use crate::service::{Service, burst, memory, noisy, utilization, wave};
+use crate::sized_value::Resource;
 
 const TARGET: &str = "spec.metrics[0].resource.target.averageUtilization";
 const QUEUE_TARGET: &str = "spec.metrics[0].external.target.averageValue";
@@ -31,7 +34,11 @@ type Row = (
 #[rustfmt::skip]
 const DECIDING: &[Row] = &[
     ("kept", |it| it.keep.push("requests.cpu".to_owned()), less_cpu),
-    ("kept", |it| it.keep.push("spec.maxReplicas".to_owned()), less_cpu),
+    ("kept", |it| { it.keep.push("spec.maxReplicas".to_owned()); it.set_pods(3, 4); }, less_cpu),
+    ("kept", |it| it.workload["metadata"]["annotations"] = json!({"flyball.dev/keep": "spec.behavior, requests.cpu"}), less_cpu),
+    ("kept", |it| it.workload["metadata"]["annotations"] = json!({"flyball.dev/keep": "request.memory"}), less_cpu),
+    ("kept", |it| { with_sidecar(it); it.keep.push("containers.proxy".to_owned()); }, smaller_sidecar),
+    ("kept", |it| { fixed(it); it.keep.push("all".to_owned()); }, offer),
     ("kept", |it| { wasteful(it); it.keep.push("spec.metrics".to_owned()); }, higher_target),
 
     ("at-maximum", |it| { busy(it); it.set_pods(3, 5); }, |it| step(it, &[(MAXIMUM, json!(10))])),
@@ -79,19 +86,32 @@ const DECIDING: &[Row] = &[
     ("read-by-program", |it| it.pass_to_program("requests.cpu"), less_cpu),
     ("stateful-set", |it| { many_pods(it); it.workload["kind"] = "StatefulSet".into(); it.hpa["spec"]["scaleTargetRef"]["kind"] = "StatefulSet".into(); }, half_the_pods),
 
+    ("first-autoscaler", |it| { fixed(it); it.imbalance = Some(1.6); }, offer),
+    ("first-autoscaler", |it| { fixed(it); it.add_sidecar(&json!({})); }, offer),
+    ("first-autoscaler", |it| { fixed(it); it.add("VerticalPodAutoscaler", &json!({"targetRef": {"kind": "Deployment", "name": "web"}})); }, offer),
+
     ("metric", |it| it.set_target(150), less_cpu),
+    ("metric", |it| { many_pods(it); it.record.is_misfit = true; }, half_the_pods),
+    ("short-record", |it| { it.imbalance = None; it.load["cpu"] = wave("20m", "60m"); }, |it| cpu(it, 400)),
+    ("short-record", |it| { it.remove_autoscaler(3); it.imbalance = None; }, less_cpu),
     ("metric", |it| { many_pods(it); it.unknown.push(MINIMUM.to_owned()); }, half_the_pods),
     ("short-record", |it| { many_pods(it); it.days = 6; }, half_the_pods),
     ("short-record", |it| { many_pods(it); it.record.cpu = CpuRecord::Coarse; }, half_the_pods),
-    ("more-pods", |it| it.app()["ports"] = json!([{"containerPort": 80, "hostPort": 80}]), less_cpu),
-    ("more-pods", |it| it.set_pods(3, 3), less_cpu),
+    ("more-pods", |it| { it.set_pods(3, 4); it.app()["ports"] = json!([{"containerPort": 80, "hostPort": 80}]); }, less_cpu),
+    ("more-pods", |it| { it.set_pods(3, 3); it.set_target(30); }, less_cpu),
     ("more-pods", |it| {
+        it.set_pods(3, 4);
         let term = json!({"topologyKey": "kubernetes.io/hostname", "labelSelector": {"matchLabels": {"app": "web"}}});
         it.workload["spec"]["template"]["spec"]["affinity"] = json!({"podAntiAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": [term]}});
     }, less_cpu),
     ("smallest-request", |it| { it.app()["resources"]["requests"]["cpu"] = "80m".into(); it.load["cpu"] = wave("10m", "20m"); }, less_cpu),
+    ("smallest-request", |it| it.add_recorded_sidecar(&json!({"requests": {"cpu": "10m"}}), 0.001, 40.0), smaller_sidecar),
+    ("cpu-use", |it| { it.remove_autoscaler(3); it.imbalance = Some(1.5); }, less_cpu),
+    ("cpu-use", |it| it.add_recorded_sidecar(&json!({"requests": {"cpu": "300m"}}), 0.08, 40.0), smaller_sidecar),
     ("cpu-limit", Service::set_throttled, less_cpu),
     ("missing-peak", |it| it.record.gaps = vec![RecordGap { start: 0, seconds: 3600, is_busiest: true }], less_memory),
+    ("earlier-cut", |it| it.add_cut(Resource::CpuRequest, 2000, CutState::Stands), less_cpu),
+    ("earlier-cut", |it| it.add_cut(Resource::MemoryRequest, 2048 << 20, CutState::Ended), less_memory),
     ("recent-change", |it| it.record.was_changed = true, less_memory),
 
     ("oom-kill", Service::set_killed, less_memory),
@@ -121,22 +141,31 @@ const DECIDING: &[Row] = &[
         hpa["spec"]["scaleTargetRef"]["name"] = "mail".into();
         workload["metadata"]["name"] = "mail".into();
         it.others.extend([hpa, workload]);
-        it.add("ResourceQuota", &json!({"hard": {"pods": 40}}));
+        it.set_pods(3, 4);
+        it.add("ResourceQuota", &json!({"hard": {"pods": 21}}));
     }, less_cpu),
+    ("shared-quota", |it| {
+        it.remove_autoscaler(3);
+        let mut workload = it.workload.clone();
+        workload["metadata"]["name"] = "mail".into();
+        it.others.push(workload);
+        it.add("ResourceQuota", &json!({"hard": {"requests.memory": "15Gi"}}));
+    }, raise_memory),
+    ("node-size", |it| it.add_node("4", "3200Mi"), raise_memory),
 
-    ("above-request", |it| { wasteful(it); it.load["cpu"] = json!({"spike": {"base": "6", "peak": "17", "start": "600m", "end": "36020s"}}); }, higher_target),
-    ("uneven-load", |it| it.set_spread(0.7, 1.0), less_cpu),
-    ("earlier-peak", |it| it.set_spread(0.0, 2.0), less_cpu),
     ("untried-pods", |it| { it.set_pods(3, 4); it.load["cpu"] = wave("200m", "2"); }, less_cpu),
     ("memory-per-pod", |it| { many_pods(it); edit_memory(it, |record| record.hourly_peaks[3] = 1700.0 * MIB); }, half_the_pods),
     ("memory-per-pod", |it| {
         many_pods(it);
         it.add_sidecar(&json!({"requests": {"cpu": "10m"}, "limits": {"memory": "100Mi"}}));
-        edit_memory(it, |record| record.peaks.extend([("proxy".to_owned(), 80.0 * MIB)]));
+        it.past("proxy").memory = Input::Read(memory(|_| 80.0, RECORD_HOURS));
     }, half_the_pods),
     ("memory-limit", |it| { it.add_memory_target(80, 1950); edit_memory(it, |record| record.hourly_peaks[3] = 1950.0 * MIB); }, more_memory),
     ("memory-target", |it| it.add_memory_target(38, 500), less_memory),
     ("twice-the-load", |it| it.load["cpu"] = burst("300m", "1450m"), less_cpu),
+    ("twice-the-load", |it| it.imbalance = Some(2.0), less_cpu),
+    ("twice-the-load", |it| { it.load["cpu"] = burst("300m", "600m"); it.earlier_load = 2.4; }, less_cpu),
+    ("twice-the-load", |it| { it.set_target(30); it.add_recorded_sidecar(&json!({"requests": {"cpu": "50m"}}), 0.1, 40.0); }, less_cpu),
     ("idle-usage", |it| { it.set_target(20); it.load["cpu"] = wave("345m", "350m"); }, less_cpu),
     ("request-alone", |it| { it.set_pods(1, 10); it.app()["resources"]["requests"]["cpu"] = "300m".into(); it.load["cpu"] = wave("300m", "350m"); },
         |it| advised(it, |case| case.candidate([(TARGET.to_owned(), json!(30))].into()).resized(|main| main.cpu_request = 600))),
@@ -154,44 +183,47 @@ const STOPPED_BY_MISSING_INPUT: &[Row] = &[
     ("unknown-pods", scaled_on_native_sidecar, lower_memory_limit),
     ("vertical-autoscaler", |it| it.add_unread("verticalpodautoscalers.autoscaling.k8s.io"), less_memory),
     ("set-by-others", |it| it.add_unread("pods"), less_memory),
-    ("short-record", |it| it.load["cpu"] = "300m".into(), less_cpu),
+    ("short-record cpu-use", |it| { it.imbalance = None; it.load["cpu"] = "300m".into(); }, less_cpu),
     ("cpu-limit", Service::set_throttled, less_memory),
     ("missing-peak", |it| it.record.gaps = vec![RecordGap { start: 0, seconds: 3600, is_busiest: true }], less_cpu),
-    ("oom-kill", |it| it.record.oom_killed = failed(), less_memory),
-    ("memory-record memory-grows memory-margin memory-usage", |it| it.record.memory = failed(), less_memory),
-    ("memory-record memory-grows memory-margin", |it| it.record.memory = Input::Absent, less_memory),
+    ("oom-kill", |it| it.past("app").oom_kills = failed(), less_memory),
+    ("memory-record memory-grows memory-margin memory-usage", |it| it.past("app").memory = failed(), less_memory),
+    ("memory-record memory-grows memory-margin", |it| it.past("app").memory = Input::Absent, less_memory),
     ("heap", |it| it.app()["env"] = json!([{"name": "JAVA_OPTS", "valueFrom": {"configMapKeyRef": {"name": "flags", "key": "heap"}}}]), less_memory),
     ("drain", |it| { many_pods(it); it.add_unread("poddisruptionbudgets.policy"); }, half_the_pods),
-    ("start warm-up", |it| it.record.start = failed(), less_cpu),
-    ("start", |it| { slow_start(it); it.record.start = Input::Absent; }, less_cpu),
+    ("start warm-up", |it| it.past("app").start = failed(), less_cpu),
+    ("start", |it| { slow_start(it); it.past("app").start = Input::Absent; }, less_cpu),
     ("limit-range", |it| it.add_unread("limitranges"), less_memory),
-    ("quota shared-quota", |it| it.add_unread("resourcequotas"), less_cpu),
-    ("uneven-load earlier-peak", |it| it.record.spread = failed(), less_cpu),
-    ("memory-per-pod", |it| { many_pods(it); it.record.memory = failed(); }, half_the_pods),
-    ("memory-per-pod", |it| { many_pods(it); it.record.oom_killed = failed(); }, half_the_pods),
-    ("memory-limit", |it| { it.add_memory_target(80, 1950); it.record.memory = Input::Absent; }, more_memory),
-    ("memory-target", |it| { it.add_memory_target(80, 500); it.record.memory = Input::Absent; }, less_cpu),
+    ("quota shared-quota", |it| it.add_unread("resourcequotas"), raise_memory),
+    ("node-size", |it| it.add_unread("nodes"), raise_memory),
+    ("short-record cpu-use", |it| { it.imbalance = None; it.past("app").cpu = failed(); }, less_cpu),
+    ("first-autoscaler", |it| { fixed(it); it.add_unread("verticalpodautoscalers.autoscaling.k8s.io"); }, offer),
+    ("memory-per-pod", |it| { many_pods(it); it.past("app").memory = failed(); }, half_the_pods),
+    ("memory-per-pod", |it| { many_pods(it); it.past("app").oom_kills = failed(); }, half_the_pods),
+    ("memory-limit", |it| { it.add_memory_target(80, 1950); it.past("app").memory = Input::Absent; }, more_memory),
+    ("memory-target", |it| { it.add_memory_target(80, 500); it.past("app").memory = Input::Absent; it.set_target(30); }, less_cpu),
 ];
 
 /// What the input can't show is named, and the change goes on.
 #[rustfmt::skip]
 const NAMED_AS_NOT_CHECKED: &[Row] = &[
-    ("vertical-autoscaler set-by-others limit-range quota shared-quota", |it| it.source = ObjectSource::Files, less_cpu),
+    ("vertical-autoscaler set-by-others limit-range quota shared-quota node-size", |it| it.source = ObjectSource::Files, raise_memory),
+    ("vertical-autoscaler set-by-others unseen-autoscaler limit-range", |it| { it.remove_autoscaler(3); it.source = ObjectSource::Files; }, less_cpu),
     ("drain", |it| { many_pods(it); it.source = ObjectSource::Files; }, half_the_pods),
     ("missing-peak", |it| it.record.gaps = vec![RecordGap { start: 0, seconds: 3600, is_busiest: false }], less_cpu),
-    ("quota", |it| it.add("ResourceQuota", &json!({"hard": {"requests.memory": "4GB"}})), less_cpu),
-    ("oom-kill", |it| it.record.oom_killed = Input::Absent, less_memory),
+    ("quota", |it| it.add("ResourceQuota", &json!({"hard": {"requests.memory": "4GB"}})), |it| proposal(it, |new| new.set_pods(3, 12))),
+    ("oom-kill", |it| it.past("app").oom_kills = Input::Absent, less_memory),
     ("heap", |it| it.app()["envFrom"] = json!([{"configMapRef": {"name": "settings"}}]), less_memory),
-    ("memory-usage", |it| it.record.memory = Input::Absent, less_memory),
-    ("start warm-up", |it| it.record.start = Input::Absent, less_cpu),
-    ("uneven-load earlier-peak", |it| it.record.spread = Input::Absent, less_cpu),
-    ("memory-per-pod", |it| { many_pods(it); it.record.memory = Input::Absent; }, half_the_pods),
+    ("memory-usage", |it| it.past("app").memory = Input::Absent, less_memory),
+    ("start warm-up", |it| it.past("app").start = Input::Absent, less_cpu),
+    ("cpu-use", |it| it.imbalance = None, less_cpu),
+    ("memory-per-pod", |it| { many_pods(it); it.past("app").memory = Input::Absent; }, half_the_pods),
 ];
 
 /// These rules only read what each case has: the flags, the manifests and a replay.
 const WITHOUT_OPTIONAL_INPUT: &str = "kept at-maximum slower-scale-up other-minimum more-missing-pods no-gain small-gain flaps other-load \
     unknown-capacity fields peak one-pod short-load one-core other-metrics guess lowest-minimum guaranteed read-by-program stateful-set metric \
-    more-pods smallest-request recent-change availability jvm above-request untried-pods twice-the-load idle-usage request-alone late-jobs \
+    more-pods smallest-request earlier-cut recent-change availability jvm untried-pods twice-the-load idle-usage request-alone late-jobs \
     overload cost request-above-limit";
 
 fn busy(service: &mut Service) {
@@ -213,6 +245,19 @@ fn with_capacity(service: &mut Service) {
 
 fn many_pods(service: &mut Service) {
     *service = Service::with_many_pods();
+}
+
+fn fixed(service: &mut Service) {
+    service.remove_autoscaler(8);
+    service.days = 7;
+}
+
+fn with_sidecar(service: &mut Service) {
+    service.add_recorded_sidecar(
+        &json!({"requests": {"cpu": "300m", "memory": "256Mi"}}),
+        0.02,
+        40.0,
+    );
 }
 
 fn slow_start(service: &mut Service) {
@@ -288,11 +333,42 @@ fn higher_target(service: &Service) -> Vec<Objection> {
 
 fn less_cpu(service: &Service) -> Vec<Objection> {
     advised(service, |case| {
-        case.with_cpu_and_minimum(
+        case.with_cpu_request(
             &case.unchanged,
+            "app",
             case.unchanged.main().cpu_request / 2,
-            case.unchanged.minimum(),
         )
+    })
+}
+
+fn cpu(service: &Service, milli: i64) -> Vec<Objection> {
+    advised(service, |case| {
+        case.with_cpu_request(&case.unchanged, "app", milli)
+    })
+}
+
+fn smaller_sidecar(service: &Service) -> Vec<Objection> {
+    advised(service, |case| {
+        case.with_cpu_request(
+            &case.unchanged,
+            "proxy",
+            case.unchanged.containers[1].cpu_request / 2,
+        )
+    })
+}
+
+/// A fix is its own reference.
+fn raise_memory(service: &Service) -> Vec<Objection> {
+    let case = service.case();
+    let raised = case.unchanged.resized(|main| main.memory_request = 3 << 30);
+    Change::advised(&case, &raised, &raised)
+        .findings()
+        .collect()
+}
+
+fn offer(service: &Service) -> Vec<Objection> {
+    advised(service, |case| {
+        first_autoscaler::candidate(&case.unchanged, 4, 70).unwrap()
     })
 }
 
@@ -347,7 +423,18 @@ fn the_changes_of_the_rows_pass_every_rule_for_a_usual_service() {
         &[
             ("", |_| {}, less_cpu),
             ("", |_| {}, less_memory),
-            ("", |it| it.add_memory_target(80, 1950), more_memory),
+            (
+                "",
+                |it| {
+                    it.add_memory_target(80, 1950);
+                    it.add_node("8", "32Gi");
+                },
+                more_memory,
+            ),
+            ("", |it| it.add_node("8", "32Gi"), raise_memory),
+            ("", |it| it.remove_autoscaler(3), less_cpu),
+            ("", with_sidecar, smaller_sidecar),
+            ("", fixed, offer),
             ("", many_pods, half_the_pods),
             ("", wasteful, higher_target),
             ("", queue, |it| proposal(it, |_| {})),
@@ -381,10 +468,11 @@ fn what_no_input_can_show_is_named() {
 #[test]
 fn each_rule_has_its_rows() {
     let all: BTreeSet<_> = RULES.iter().map(|rule| rule.name).collect();
-    let deciding: BTreeSet<_> = DECIDING
+    // `unseen-autoscaler` only ever names what was not checked.
+    let deciding = DECIDING
         .iter()
-        .filter_map(|(names, ..)| names.split(' ').next())
-        .collect();
+        .filter_map(|(names, ..)| names.split(' ').next());
+    let deciding: BTreeSet<_> = deciding.chain(["unseen-autoscaler"]).collect();
     let missing = STOPPED_BY_MISSING_INPUT
         .iter()
         .chain(NAMED_AS_NOT_CHECKED)

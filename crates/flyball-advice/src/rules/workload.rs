@@ -1,6 +1,7 @@
 //! What the user's flags and the workload's own objects have against other requests.
 
 use flyball_manifest::scaled_workload::Input;
+use flyball_manifest::scaled_workload::container::{ContainerResources, WorkloadContainer};
 use flyball_text::command_line::CommandLine;
 
 use super::change::{Change, Origin};
@@ -8,39 +9,37 @@ use super::finding::{Check, Finding, fail_for, fail_if, named_if_absent};
 use super::steps::ONE_CORE_MILLI;
 use super::when;
 use crate::candidate::MAXIMUM;
-use crate::case::kept::{CPU_LIMIT, CPU_REQUEST, MEMORY_REQUEST, keeps_resource};
+use crate::case::kept::keeps_resource;
+use crate::sized_value::Resource;
 
 pub(super) fn check_kept(change: Change<'_>) -> Check {
-    const ASKED: &str = "you asked for that";
     let Change {
         case, today, new, ..
     } = change;
+    let of_others = |path: &str| {
+        let mut kept = case.goal.fixed_by_others.iter();
+        kept.find(|(own, _)| own == path)
+            .map(|(_, why)| why.as_str())
+    };
+    let reason = |path: &str| of_others(path).unwrap_or("you asked for that");
 
-    for (resource, is_changed) in [
-        (
-            CPU_REQUEST,
-            new.main().cpu_request != today.main().cpu_request,
-        ),
-        (
-            MEMORY_REQUEST,
-            new.main().memory_request != today.main().memory_request,
-        ),
-        (CPU_LIMIT, new.main().cpu_limit != today.main().cpu_limit),
-    ] {
-        fail_if(
-            is_changed
-                && case
-                    .goal
-                    .fixed
-                    .iter()
-                    .any(|path| keeps_resource(path, resource)),
-            || ASKED,
-        )?;
+    for (new, old) in new.containers.iter().zip(&today.containers) {
+        for resource in Resource::ALL
+            .into_iter()
+            .filter(|resource| resource.of(new) != resource.of(old))
+        {
+            let path = case
+                .goal
+                .fixed
+                .iter()
+                .find(|path| keeps_resource(path, &new.name, resource));
+            fail_for(path.map(|path| reason(path).to_owned()))?;
+        }
     }
 
     match case.kept_path(&new.set) {
         None => Ok(()),
-        Some(path) if change.origin == Origin::Step => {
+        Some(path) if change.origin == Origin::Step && of_others(path).is_none() => {
             let flag = CommandLine::new("--keep").arg(path).to_string();
             let sentence = format!("Leave out {flag} to get it.");
             Err(Finding::with_remedy(
@@ -49,11 +48,29 @@ pub(super) fn check_kept(change: Change<'_>) -> Check {
                 sentence,
             ))
         }
-        Some(_) if when::lowers_cpu_request(change) && case.keeps(MAXIMUM) => Err(Finding::failed(
-            "a smaller one needs a higher maximum, and you asked to keep that",
-        )),
-        Some(_) => Err(Finding::failed(ASKED)),
+        Some(path) if when::lowers_cpu_request(change) && case.keeps(MAXIMUM) => {
+            Err(Finding::failed(match of_others(path) {
+                Some(why) => format!(
+                    "a smaller one needs a higher maximum, and the maximum stays because {why}"
+                ),
+                None => {
+                    "a smaller one needs a higher maximum, and you asked to keep that".to_owned()
+                }
+            }))
+        }
+        Some(path) => Err(Finding::failed(reason(path))),
     }
+}
+
+/// Each container whose requests or limits differ from today's: its new resources, today's, and its manifest.
+fn resized_containers(
+    change: Change<'_>,
+) -> impl Iterator<Item = (&ContainerResources, &ContainerResources, &WorkloadContainer)> {
+    let all = change.new.containers.iter().filter_map(move |new| {
+        let old = change.today.container(&change.old_container(new)?.name)?;
+        Some((new, old, change.workload().container(&new.name)?))
+    });
+    all.filter(|(new, old, _)| new != old)
 }
 
 pub(super) fn check_template(change: Change<'_>) -> Check {
@@ -76,15 +93,12 @@ pub(super) fn check_known_containers(change: Change<'_>) -> Check {
 }
 
 pub(super) fn check_vertical(change: Change<'_>) -> Check {
-    let vertical = named_if_absent(
-        &change.workload().vertical_autoscaler,
+    let verticals = named_if_absent(
+        &change.workload().vertical_autoscalers,
         "VerticalPodAutoscalers",
     )?;
-    fail_for(
-        vertical
-            .as_ref()
-            .map(|name| format!("the VerticalPodAutoscaler {name} sets the requests")),
-    )
+    let vertical = resized_containers(change).find_map(|(new, ..)| verticals.get(&new.name));
+    fail_for(vertical.map(|name| format!("the VerticalPodAutoscaler {name} sets the requests")))
 }
 
 /// Fails if something besides the container's manifest decides its requests.
@@ -108,7 +122,8 @@ pub(super) fn check_platform_and_webhooks(change: Change<'_>) -> Check {
         || "the pods have pod-level resources",
     )?;
     fail_if(
-        workload.has_overwritten_requests,
+        resized_containers(change)
+            .any(|(new, ..)| workload.overwritten_containers.contains(&new.name)),
         || "the pods have other requests than the manifest",
     )?;
 
@@ -119,9 +134,14 @@ pub(super) fn check_platform_and_webhooks(change: Change<'_>) -> Check {
     }
 }
 
-/// Advice never changes a request together with its limit.
+/// Advice only changes a request together with its limit after an OOM kill.
 pub(super) fn check_guaranteed(change: Change<'_>) -> Check {
-    let stays_guaranteed = when::is_proposal(change) && change.workload().is_guaranteed;
+    let has_equal_limits = |new: &ContainerResources| {
+        new.cpu_limit == Some(new.cpu_request) && new.memory_limit == Some(new.memory_request)
+    };
+    let stays_guaranteed =
+        change.workload().is_guaranteed && change.new.containers.iter().all(has_equal_limits);
+
     fail_if(
         change.case.workload.is_guaranteed && !stays_guaranteed,
         || "the pods would lose the QoS class Guaranteed",
@@ -129,18 +149,19 @@ pub(super) fn check_guaranteed(change: Change<'_>) -> Check {
 }
 
 pub(super) fn check_read_by_program(change: Change<'_>) -> Check {
-    let Some(container) = change.workload().main() else {
-        return Ok(());
-    };
-    let new = change.new.main();
-    let old = change.today.main();
-
-    [
-        ("CPU", container.exposes_cpu_request && new.cpu_request != old.cpu_request),
-        ("memory", container.exposes_memory_request && new.memory_request != old.memory_request),
-    ]
-    .into_iter()
-    .try_for_each(|(resource, is_read)| {
+    let mut requests = resized_containers(change).flat_map(|(new, old, container)| {
+        [
+            (
+                "CPU",
+                container.exposes_cpu_request && new.cpu_request != old.cpu_request,
+            ),
+            (
+                "memory",
+                container.exposes_memory_request && new.memory_request != old.memory_request,
+            ),
+        ]
+    });
+    requests.try_for_each(|(resource, is_read)| {
         fail_if(is_read, || format!("the program reads its {resource} request with a resourceFieldRef, and may size itself by it"))
     })
 }
@@ -148,16 +169,12 @@ pub(super) fn check_read_by_program(change: Change<'_>) -> Check {
 /// Without a CPU limit, JDKs before 11.0.17, 17.0.5 and 19 count their processors from the request, and take exactly one core for the
 /// whole node. The version rarely shows.
 pub(super) fn check_jvm_processors(change: Change<'_>) -> Check {
-    let new = change.new.main();
-    let old = change.today.main();
-    let is_jvm = change
-        .workload()
-        .main()
-        .is_some_and(|container| container.jvm.is_present);
-    let counts = new.cpu_limit.is_none() && old.cpu_request.max(new.cpu_request) >= ONE_CORE_MILLI;
-
-    fail_if(
-        is_jvm && counts && new.cpu_request != old.cpu_request,
-        || "a JVM without a CPU limit may count its processors from the request",
-    )
+    resized_containers(change).try_for_each(|(new, old, container)| {
+        let counts = new.cpu_limit.is_none()
+            && (old.cpu_request.max(new.cpu_request) >= ONE_CORE_MILLI || old.cpu_request == 0);
+        fail_if(
+            container.jvm.is_present && counts && new.cpu_request != old.cpu_request,
+            || "a JVM without a CPU limit may count its processors from the request",
+        )
+    })
 }

@@ -67,8 +67,8 @@ fn requests() {
             it.app()["livenessProbe"] = json!({"tcpSocket": {"port": 80}, "initialDelaySeconds": 30});
         }),
         ("warm-up", |it| it.set_start(10.0, 0.6)),
-        ("leader", |it| it.set_spread(0.7, 1.0)),
-        ("earlier peak", |it| it.set_spread(0.0, 2.0)),
+        ("leader", |it| it.imbalance = Some(4.5)),
+        ("earlier peak", |it| it.earlier_load = 2.0),
         ("high burst", |it| it.load["cpu"] = burst("300m", "2900m")),
         ("low burst", |it| it.load["cpu"] = burst("300m", "1450m")),
         ("idle usage", |it| {

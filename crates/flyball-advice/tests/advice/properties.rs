@@ -15,7 +15,7 @@ type Edit = fn(&mut Service);
 
 /// Ways in which a service can differ from an idle one. Most of them let a rule hold a saving back.
 #[rustfmt::skip]
-const TRAITS: [Edit; 18] = [
+const TRAITS: [Edit; 21] = [
     |it| it.set_target(30),
     |it| it.set_pods(3, 4),
     |it| it.load["cpu"] = wave("1", "5"),
@@ -23,7 +23,7 @@ const TRAITS: [Edit; 18] = [
     |it| it.load["cpu"] = burst("300m", "1300m"),
     |it| { it.set_pods(8, 20); it.days = 7; },
     |it| it.set_memory(memory(|_| 1100.0, RECORD_HOURS)),
-    |it| it.set_spread(0.45, 1.0),
+    |it| it.imbalance = Some(3.0),
     |it| it.set_start(10.0, 0.5),
     |it| { it.set_start(35.0, 0.0); it.app()["livenessProbe"] = json!({"tcpSocket": {"port": 80}, "initialDelaySeconds": 30}); },
     Service::set_killed,
@@ -37,15 +37,18 @@ const TRAITS: [Edit; 18] = [
         it.others.push(json!({"kind": "ConfigMap", "metadata": {"name": "flags"}, "data": {"JAVA_OPTS": "-Xms1200m"}}));
     },
     |it| it.record.gaps = vec![RecordGap { start: 0, seconds: 600, is_busiest: false }],
+    |it| it.remove_autoscaler(4),
+    |it| it.add_recorded_sidecar(&json!({"requests": {"cpu": "300m", "memory": "256Mi"}}), 0.02, 40.0),
+    |it| it.set_memory(memory(|_| 2500.0, RECORD_HOURS)),
 ];
 
 /// Each way to lose an input, with a word that the answer then has for it.
 #[rustfmt::skip]
 const LOSSES: [(&str, Edit); 10] = [
-    ("memory", |it| it.record.memory = Input::Absent),
-    ("OOM kills", |it| it.record.oom_killed = Input::Absent),
-    ("start", |it| it.record.start = Input::Absent),
-    ("single pods", |it| it.record.spread = Input::Absent),
+    ("memory", |it| it.past("app").memory = Input::Absent),
+    ("OOM kills", |it| it.past("app").oom_kills = Input::Absent),
+    ("start", |it| it.past("app").start = Input::Absent),
+    ("single pods", |it| it.imbalance = None),
     ("LimitRanges", |it| leave_out(it, "LimitRange")),
     ("ResourceQuotas", |it| leave_out(it, "ResourceQuota")),
     ("PodDisruptionBudgets", |it| leave_out(it, "PodDisruptionBudget")),
@@ -73,11 +76,11 @@ fn services(count: usize) -> impl Iterator<Item = (Vec<usize>, Service)> {
     })
 }
 
-/// The cost in hours of today's pods.
-fn cost(advice: &Advice) -> f64 {
+/// The cost in hours of today's pods, without the price of raises.
+fn cost(advice: &Advice, days: i32) -> f64 {
     advice.new_sizes().map_or_else(
         || advice.advised.pod_hours(),
-        |sizes| sizes.after.weighted_pod_hours,
+        |sizes| sizes.after.weighted_pod_hours * (1.0 - sizes.raised.weight() * 24.0 * f64::from(days) / (sizes.after.core_hours + sizes.after.gib_hours / 8.0)),
     )
 }
 
@@ -112,14 +115,14 @@ fn assert_advice_is_accepted(count: usize) {
 fn assert_lost_input_is_named(count: usize) {
     let mut larger_savings = 0;
     for (traits, service) in services(count) {
-        let whole = cost(&service.advice());
+        let whole = cost(&service.advice(), service.days);
 
         for (word, lose) in LOSSES {
             let without = service.changed(lose);
             let is_lost = without.others != service.others || without.source == service.source;
             let Some(advice) = is_lost
                 .then(|| without.advice())
-                .filter(|advice| cost(advice) < 0.999 * whole)
+                .filter(|advice| cost(advice, service.days) < 0.999 * whole)
             else {
                 continue;
             };

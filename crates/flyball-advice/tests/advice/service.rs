@@ -5,15 +5,19 @@
 use flyball_advice::advice::{Advice, Request, Tradeoffs, advise};
 use flyball_advice::case::Case;
 use flyball_advice::case::goal::Goal;
+use flyball_advice::case::record::container::{ContainerRecord, OomKill};
+use flyball_advice::case::record::cpu_use::{CpuUse, STEP_SECONDS, UseStep};
+use flyball_advice::case::record::cuts::{Cut, CutState};
 use flyball_advice::case::record::memory::{MemoryRecord, RECORD_HOURS};
-use flyball_advice::case::record::spread::SpreadRecord;
 use flyball_advice::case::record::{Record, StartRecord};
 use flyball_advice::review::{ProposalReview, review};
+use flyball_advice::sized_value::{Resource, SizedValue};
 use flyball_manifest::scaled_workload::{
     AutoscalerObjects, Input, ObjectSource, ScaledWorkload, WorkloadObjects,
 };
 use flyball_scenario::scenario::of_manifests::shown::Shown;
 use flyball_scenario::scenario::read::Document;
+use flyball_sim::demand::Demand;
 use flyball_sim::world::World;
 use serde_json::{Value, json};
 
@@ -28,6 +32,12 @@ pub(crate) struct Service {
     pub others: Vec<Value>,
     pub source: ObjectSource,
     pub record: Record,
+    /// Whether `hpa` is real. Otherwise it stands in for a fixed number of pods.
+    pub has_autoscaler: bool,
+    /// If the record gets its CPU use from the load: the busiest pod as a multiple of the mean one.
+    pub imbalance: Option<f64>,
+    /// The load of the week before the replay, as a multiple of the replayed one.
+    pub earlier_load: f64,
     pub keep: Vec<String>,
     pub unknown: Vec<String>,
     pub goal: Goal,
@@ -36,9 +46,21 @@ pub(crate) struct Service {
 pub(crate) fn memory(mib: impl Fn(usize) -> f64, hours: usize) -> MemoryRecord {
     let hourly: Vec<_> = (0..hours).map(|hour| mib(hour) * MIB).collect();
     MemoryRecord {
-        peaks: [("app".to_owned(), hourly.iter().copied().fold(0.0, f64::max))].into(),
         oldest: hourly.clone(),
         hourly_peaks: hourly,
+    }
+}
+
+/// So many `cores` in the mean pod for each step.
+pub(crate) fn cpu_use(cores: &[f64], imbalance: f64, replicas: f64) -> CpuUse {
+    let steps = cores.iter().zip(1..).map(|(mean, number)| UseStep {
+        end: number * STEP_SECONDS,
+        busiest: imbalance * mean,
+        mean: *mean,
+        replicas,
+    });
+    CpuUse {
+        steps: steps.collect(),
     }
 }
 
@@ -75,6 +97,13 @@ impl Service {
             warm_up_cores: 0.0,
         };
 
+        let app_record = ContainerRecord {
+            memory: Input::Read(memory(|_| 500.0, RECORD_HOURS)),
+            oom_kills: Input::Read(Vec::new()),
+            start: Input::Read(start),
+            ..ContainerRecord::default()
+        };
+
         Self {
             hpa: json!({"apiVersion": "autoscaling/v2", "kind": "HorizontalPodAutoscaler", "metadata": {"name": "web"},
                 "spec": {"scaleTargetRef": target, "minReplicas": 3, "maxReplicas": 10, "metrics": [utilization("cpu", 70)]}}),
@@ -85,12 +114,12 @@ impl Service {
             others: Vec::new(),
             source: ObjectSource::Cluster,
             record: Record {
-                memory: Input::Read(memory(|_| 500.0, RECORD_HOURS)),
-                oom_killed: Input::Read(Vec::new()),
-                start: Input::Read(start),
-                spread: Input::Read(SpreadRecord::default()),
+                containers: [("app".to_owned(), app_record)].into(),
                 ..Record::default()
             },
+            has_autoscaler: true,
+            imbalance: Some(1.0),
+            earlier_load: 1.0,
             keep: Vec::new(),
             unknown: Vec::new(),
             goal: Goal::default(),
@@ -104,6 +133,59 @@ impl Service {
         case.days = 7;
         case.keep.push("resources".to_owned());
         case
+    }
+
+    /// So many such pods without an autoscaler.
+    pub(crate) fn fixed(replicas: i32) -> Self {
+        Self::idle().changed(|it| it.remove_autoscaler(replicas))
+    }
+
+    pub(crate) fn remove_autoscaler(&mut self, replicas: i32) {
+        let target = json!({"type": "AverageValue", "averageValue": "1m"});
+        self.has_autoscaler = false;
+        self.set_pods(replicas, replicas);
+        self.hpa["spec"]["metrics"] =
+            json!([{"type": "Resource", "resource": {"name": "cpu", "target": target}}]);
+    }
+
+    /// The record of a container.
+    pub(crate) fn past(&mut self, container: &str) -> &mut ContainerRecord {
+        self.record
+            .containers
+            .entry(container.to_owned())
+            .or_default()
+    }
+
+    /// A sidecar that uses these cores and MiB all the time.
+    pub(crate) fn add_recorded_sidecar(&mut self, resources: &Value, cores: f64, mib: f64) {
+        self.add_sidecar(resources);
+        let pods = self.hpa["spec"]["minReplicas"].as_f64().unwrap();
+        *self.past("proxy") = ContainerRecord {
+            cpu: Input::Read(cpu_use(&[cores; 4032], 1.0, pods)),
+            memory: Input::Read(memory(|_| mib, RECORD_HOURS)),
+            ..self.past("app").clone()
+        };
+        self.past("proxy").start = Input::Read(StartRecord {
+            seconds: 30.0,
+            cpu_seconds: 0.1,
+            warm_up_cores: 0.0,
+        });
+    }
+
+    /// A value of the main container that was lowered a week ago.
+    pub(crate) fn add_cut(&mut self, resource: Resource, before: i64, state: CutState) {
+        self.record.cuts.push(Cut {
+            value: SizedValue::Container("app".to_owned(), resource),
+            before,
+            days_ago: 7,
+            state,
+        });
+    }
+
+    pub(crate) fn add_node(&mut self, cpu: &str, memory: &str) {
+        self.others.push(
+            json!({"kind": "Node", "status": {"allocatable": {"cpu": cpu, "memory": memory}}}),
+        );
     }
 
     pub(crate) fn set_pods(&mut self, minimum: i32, maximum: i32) {
@@ -146,11 +228,14 @@ impl Service {
     }
 
     pub(crate) fn set_memory(&mut self, record: MemoryRecord) {
-        self.record.memory = Input::Read(record);
+        self.past("app").memory = Input::Read(record);
     }
 
     pub(crate) fn set_killed(&mut self) {
-        self.record.oom_killed = Input::Read(vec!["app".to_owned()]);
+        self.past("app").oom_kills = Input::Read(vec![OomKill {
+            at: 0,
+            limit: Some(4096.0 * MIB),
+        }]);
     }
 
     pub(crate) const fn set_throttled(&mut self) {
@@ -162,17 +247,10 @@ impl Service {
     }
 
     pub(crate) fn set_start(&mut self, cpu_seconds: f64, warm_up_cores: f64) {
-        self.record.start = Input::Read(StartRecord {
+        self.past("app").start = Input::Read(StartRecord {
             seconds: 30.0,
             cpu_seconds,
             warm_up_cores,
-        });
-    }
-
-    pub(crate) fn set_spread(&mut self, extra_cores: f64, earlier_peak: f64) {
-        self.record.spread = Input::Read(SpreadRecord {
-            extra_cores,
-            earlier_peak,
         });
     }
 
@@ -180,7 +258,7 @@ impl Service {
         self.hpa["spec"]["metrics"] =
             json!([utilization("cpu", 70), utilization("memory", percent)]);
         self.load["each"] = json!({"memory": format!("{mib}Mi")});
-        self.record.memory = Input::Read(memory(|_| mib.into(), RECORD_HOURS));
+        self.set_memory(memory(|_| mib.into(), RECORD_HOURS));
     }
 
     pub(crate) fn world(&self) -> World {
@@ -197,7 +275,7 @@ impl Service {
     fn with_objects<T>(&self, parse: impl FnOnce(WorkloadObjects<'_>) -> T) -> T {
         parse(WorkloadObjects {
             workload: &self.workload,
-            autoscaler: Some(AutoscalerObjects {
+            autoscaler: self.has_autoscaler.then_some(AutoscalerObjects {
                 manifest: &self.hpa,
                 hpa: &self.hpa,
             }),
@@ -212,13 +290,45 @@ impl Service {
         goal.yardstick.is_recorded = true;
         goal.fixed.clone_from(&self.keep);
         goal.unknown.clone_from(&self.unknown);
-        Case::new(
-            self.world(),
-            self.with_objects(ScaledWorkload::new),
-            self.record.clone(),
-            goal,
-        )
-        .unwrap()
+
+        let world = self.world();
+        let mut record = self.record.clone();
+        if let Some((app, cpu)) = record
+            .containers
+            .get_mut("app")
+            .zip(self.use_of_load(&world))
+        {
+            app.cpu = Input::Read(cpu);
+        }
+        Case::new(world, self.with_objects(ScaledWorkload::new), record, goal).unwrap()
+    }
+
+    /// A week like the load, and then the load itself, on the minimum of pods.
+    fn use_of_load(&self, world: &World) -> Option<CpuUse> {
+        let demand = Demand::of_resource("cpu", &world.workloads[0])?;
+        let pods = world.autoscalers[0].policy.min().max(1);
+        let share = self.record.main_share.unwrap_or(1.0);
+        let mean = |from: i32| {
+            demand
+                .between(None, pods, from, from + 300)
+                .iter()
+                .sum::<f64>()
+                / 300_000.0
+                * share
+                / f64::from(pods)
+        };
+
+        let replayed: Vec<_> = (0..world.end).step_by(300).map(mean).collect();
+        let earlier = replayed
+            .iter()
+            .cycle()
+            .take(2016)
+            .map(|cores| cores * self.earlier_load);
+        Some(cpu_use(
+            &earlier.chain(replayed.clone()).collect::<Vec<_>>(),
+            self.imbalance?,
+            pods.into(),
+        ))
     }
 
     pub(crate) fn advice(&self) -> Advice {

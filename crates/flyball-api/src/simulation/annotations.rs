@@ -3,7 +3,7 @@
 use jiff::tz::TimeZone;
 use serde_json::{Map, Value};
 
-use self::Purpose::{Experiment, Fact, Pods, Query, Written};
+use self::Purpose::{Advice, Experiment, Fact, Pods, Query, Written};
 use super::values::{
     parse_counter, parse_failed_value, parse_fraction, parse_jobs_per_pod, parse_quantiles,
     parse_resized_cpu, parse_seconds, parse_stale_for, parse_start_time, parse_wait,
@@ -35,6 +35,8 @@ pub const STALE_FOR: &str = "flyball.dev/stale-for";
 pub const FAILED_VALUE: &str = "flyball.dev/failed-value";
 /// The share of a workload's pods in its largest zone.
 pub const LARGEST_ZONE: &str = "flyball.dev/largest-zone";
+/// On a workload or a namespace: the fields that advice leaves as they are.
+pub const KEEP: &str = "flyball.dev/keep";
 /// On the workload of a scenario: its disruption budgets and its zones, as JSON.
 pub(crate) const AVAILABILITY: &str = "flyball.dev/availability";
 /// On the workload of a scenario with a load in short form: overload and cost are means over the timings of the syncs.
@@ -55,6 +57,8 @@ pub enum Purpose {
     Experiment,
     /// On a workload or its pod template: how its simulated pods behave.
     Pods,
+    /// On a workload or a namespace: what its owners want of advice.
+    Advice,
     /// Flyball writes it itself, on any object.
     Written,
 }
@@ -91,6 +95,8 @@ pub const SIMULATION_ANNOTATIONS: &[SimulationAnnotation] = &[
         .documented("simulation-inputs.md#when-the-syncs-fall", "the second that should fall halfway between two syncs"),
     entry(LARGEST_ZONE, Pods, |text| parse_fraction(text).map(drop))
         .documented("advice.md#a-lower-minimum", "the share of its pods in the largest zone, such as 1/2"),
+    entry(KEEP, Advice, |text| require(!text.trim().is_empty(), "write all, or paths such as requests.cpu,spec.minReplicas"))
+        .documented("../backtest.md#leave-a-workload-alone", "the fields that advice leaves as they are, or all; also on a namespace"),
     entry(START_TIME, Experiment, |text| parse_start_time(text, TimeZone::UTC).map(drop))
         .documented("../options.md#schedule", "the date and time at which the simulation starts"),
     entry(METRIC_KIND, Fact, check_metric_kinds)

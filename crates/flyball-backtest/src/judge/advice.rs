@@ -1,10 +1,11 @@
-//! Asks for the advice for a replayed autoscaler, and gives it the form of a row.
+//! Asks for the advice for a replayed workload, and gives it the form of a row.
 
 use flyball_advice::advice::sizes::Sizes;
 use flyball_advice::advice::{Advice, Request, Tradeoffs, advise};
 use flyball_advice::case::Case;
 use flyball_advice::case::goal::Goal;
 use flyball_advice::case::queue::QueueSummary;
+use flyball_advice::case::record::Record;
 use flyball_sim::figures::cost::PodSize;
 
 use super::replay::Replayed;
@@ -24,13 +25,24 @@ impl Judge<'_> {
         past_change: Option<&PastChange>,
         effort: &Effort<'_>,
     ) -> Result<Judgement, String> {
-        let today = &replayed.model;
         let backlog = replayed.backlog.as_ref();
-
-        // The memory request needs no replay of other settings, so it is also judged with an obstacle.
         let obstacle = backlog
             .map(|backlog| backlog.why.clone())
-            .or_else(|| self.check_advisable(&today.metrics).err());
+            .or_else(|| self.check_advisable(&replayed.model.metrics).err());
+        Ok(self
+            .advise_with(replayed, obstacle, past_change, effort)?
+            .with_backlog(backlog))
+    }
+
+    /// Many sizes need no replay of other settings, so they are also judged if those have an `obstacle`.
+    fn advise_with(
+        &self,
+        replayed: &Replayed<'_>,
+        obstacle: Option<String>,
+        past_change: Option<&PastChange>,
+        effort: &Effort<'_>,
+    ) -> Result<Judgement, String> {
+        let today = &replayed.model;
         let goal = Goal {
             wants_settings: obstacle.is_none(),
             ..self.goal(&today.metrics)
@@ -40,7 +52,7 @@ impl Judge<'_> {
         // Ten candidates find nothing for a queue, whose fields only work together.
         let (advice, searched) = search(
             &case,
-            if today.queue.is_some() || obstacle.is_some() {
+            if today.queue.is_some() || obstacle.is_some() || !self.subject.has_autoscaler() {
                 &Effort::Full(&|| true)
             } else {
                 effort
@@ -64,7 +76,8 @@ impl Judge<'_> {
             Some(why) => Vec::from_iter(
                 sizes.map(|_| sentence(&format!("its settings get no advice: {why}"))),
             ),
-            None => advice.notes.clone(),
+            None if self.subject.has_autoscaler() => advice.notes.clone(),
+            None => Vec::new(),
         };
         notes.extend(
             patch
@@ -77,7 +90,7 @@ impl Judge<'_> {
         let of_sizes = sizes.map_or(0.0, |sizes| {
             advice.advised.pod_hours() - sizes.after.weighted_pod_hours
         });
-        let judgement = Judgement {
+        Ok(Judgement {
             judged: (today.queue.is_none() && !advice.set.is_empty()).then(|| self.judged(&advice)),
             gain: tenths(advice.gain * advice.today.pod_hours() + of_sizes.max(0.0)),
             searched: searched && outcome != Outcome::NoAdvice,
@@ -98,6 +111,17 @@ impl Judge<'_> {
                 }),
             fields,
             sizes: advice.sizes.clone(),
+            raises: sizes.and_then(|sizes| self.reserved_part(sizes.raised)),
+            offer: advice
+                .offer
+                .as_ref()
+                .filter(|_| self.subject.operator().is_none())
+                .map(|offer| {
+                    self.offered(
+                        offer,
+                        sizes.map_or_else(|| PodSize::of(&today.pod), |sizes| sizes.pod),
+                    )
+                }),
             patches: patches.and_then(Result::ok),
             not_checked: advice.not_checked.clone(),
             notes,
@@ -107,8 +131,36 @@ impl Judge<'_> {
                     .then_some((today, &|| advice.replay(&case))),
             ),
             ..self.with_results(outcome, summary, case.today(), changed)
+        })
+    }
+
+    /// The sizes that need no replay, for an autoscaler whose replay is a `misfit`; `None` if they all stay. Its simulated results mean nothing.
+    pub(super) fn advise_without_replay(
+        &self,
+        replayed: &Replayed<'_>,
+        misfit: &str,
+    ) -> Option<Judgement> {
+        let record = Record {
+            is_misfit: true,
+            unexplained_pods: Some(
+                self.past.desired.iter().sum::<f64>() / self.past.desired.len() as f64,
+            ),
+            ..self.record.clone()
         };
-        Ok(judgement.with_backlog(backlog))
+        let judge = Judge {
+            record: &record,
+            ..*self
+        };
+        let judgement = judge
+            .advise_with(replayed, Some(misfit.to_owned()), None, &Effort::Quick)
+            .ok()?;
+
+        (judgement.outcome == Outcome::Change).then(|| Judgement {
+            today: None,
+            changed: None,
+            overloaded: false,
+            ..judgement
+        })
     }
 
     /// The outcome of a row, and its summary.
@@ -146,10 +198,14 @@ impl Judge<'_> {
             .and_then(|sizes| sizes.by_hand.clone());
         (
             Outcome::Keep,
-            restore
-                .or(kills)
-                .or(by_hand)
-                .unwrap_or_else(|| "keep the settings".to_owned()),
+            restore.or(kills).or(by_hand).unwrap_or_else(|| {
+                if self.subject.has_autoscaler() {
+                    "keep the settings"
+                } else {
+                    "keep the sizes"
+                }
+                .to_owned()
+            }),
         )
     }
 

@@ -22,7 +22,7 @@ impl Judge<'_> {
                 (factor - 1.0) * 100.0
             )
         });
-        let doubts = if replayed.misfit.is_none() {
+        let doubts = if replayed.misfit.is_none() && self.is_scaled() {
             self.doubts(&replayed.model)
         } else {
             Vec::new()
@@ -34,6 +34,15 @@ impl Judge<'_> {
             .chain(self.assumptions())
             .chain(doubts)
             .collect()
+    }
+
+    /// Whether an autoscaler is simulated, today or in the proposal.
+    fn is_scaled(&self) -> bool {
+        self.subject
+            .proposal
+            .as_deref()
+            .unwrap_or(self.subject)
+            .has_autoscaler()
     }
 
     /// What is assumed or left out.
@@ -110,7 +119,7 @@ impl Judge<'_> {
         let ignored = proposed.ignored_options.as_deref();
         notes.extend(ignored.map(|why| format!("Options are left out, because {why}.")));
 
-        if past.startups.is_empty() {
+        if past.startups.is_empty() && self.is_scaled() {
             notes.push("Start-up times are unknown, so they follow from the probes.".to_owned());
         }
 

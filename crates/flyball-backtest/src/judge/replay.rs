@@ -19,7 +19,8 @@ pub(crate) struct Replayed<'r> {
     pub model: Model<'r>,
     /// The replayed replicas at each step.
     sizes: Vec<f64>,
-    pub fit: Fit,
+    /// `None` for a workload without an autoscaler, which has no decisions to replay.
+    pub fit: Option<Fit>,
     /// Why it does not agree with the record, and what to do.
     pub misfit: Option<String>,
     /// The recorded backlog that keeps other settings from being compared.
@@ -30,20 +31,31 @@ impl Judge<'_> {
     /// An autoscaler keeps the highest of its noisy samples, which the record has averaged. So a replay that is a little low gets a higher
     /// load, if it then follows the replicas. That never hides overload.
     pub(crate) fn replay(&self) -> Result<Replayed<'_>, String> {
-        let plain = self.replay_with(1.0)?;
-        if plain.model.queue.is_some() || plain.misfit.is_none() || !plain.fit.is_a_little_low() {
-            return Ok(plain);
+        if !self.subject.has_autoscaler() {
+            return Ok(Replayed {
+                model: self.today()?,
+                sizes: self.past.desired.clone(),
+                fit: None,
+                misfit: None,
+                backlog: None,
+            });
         }
 
+        let plain = self.replay_with(1.0)?;
+        let Some(mut fit) = plain.fit.filter(|fit| {
+            plain.model.queue.is_none() && plain.misfit.is_some() && fit.is_a_little_low()
+        }) else {
+            return Ok(plain);
+        };
+
         let mut factor = 1.0;
-        let mut fit = plain.fit;
         for _ in 0..CALIBRATION_ROUNDS {
             factor = (100.0 * factor / (1.0 + fit.pod_hours_percent / 100.0)).round() / 100.0;
             let calibrated = self.replay_with(factor.min(CALIBRATION_MAX))?;
             if calibrated.misfit.is_none() {
                 return Ok(calibrated);
             }
-            fit = calibrated.fit;
+            fit = calibrated.fit.unwrap_or(fit);
         }
         Ok(plain)
     }
@@ -84,7 +96,7 @@ impl Judge<'_> {
             backlog: Backlog::of(self.subject, &world, self.options),
             model,
             sizes,
-            fit,
+            fit: Some(fit),
         })
     }
 }

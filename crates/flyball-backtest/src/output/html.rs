@@ -8,7 +8,7 @@ use flyball_text::words::harmless;
 use serde_json::Value;
 
 use super::{
-    HEADS, cells, cost, heading, legend, missing, monthly_costs, notes_of, overload, svg, totals,
+    cells, cost, heading, heads, legend, missing, monthly_costs, notes_of, overload, svg, totals,
 };
 use crate::cost::Cost;
 use crate::row::Figures;
@@ -28,7 +28,7 @@ pub fn html(report: &Report) -> String {
         savings(report),
     );
 
-    for head in HEADS {
+    for head in heads(report) {
         let _ = write!(page, "<th>{head}");
     }
     for (index, row) in report.rows().iter().enumerate() {
@@ -84,7 +84,7 @@ fn savings(report: &Report) -> String {
     rows.sort_by(|(_, one), (_, other)| other.saving().total_cmp(&one.saving()));
 
     let mut text =
-        "<h2>Savings</h2>\n<table>\n<tr><th>AUTOSCALER<th>SAVED CORES<th>SAVED GIB<th>CHANGE"
+        "<h2>Savings</h2>\n<table>\n<tr><th>WORKLOAD<th>SAVED CORES<th>SAVED GIB<th>CHANGE"
             .to_owned();
     for (index, row) in rows {
         let [title, .., change] = cells(row).map(|cell| prose(&cell));
@@ -95,7 +95,7 @@ fn savings(report: &Report) -> String {
             "\n<tr><td><a href=#a{index}>{title}</a><td>{cores}<td>{gib}<td>{change}"
         );
     }
-    text + "\n</table>\n<h2>All autoscalers</h2>\n"
+    text + "\n</table>\n<h2>All workloads</h2>\n"
 }
 
 fn section(report: &Report, row: &Row) -> String {

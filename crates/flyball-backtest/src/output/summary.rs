@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use flyball_advice::advice::sizes::UNSEEN;
+use flyball_advice::advice::sizes::{Action, Sizes, UNSEEN};
 use flyball_advice::rules::words_for_id;
 use flyball_scenario::output::text::amount;
 use flyball_text::words::harmless;
@@ -10,7 +10,7 @@ use flyball_text::words::harmless;
 use super::{NAMED_MAX, overload};
 use crate::cost::{Cost, Reserved};
 use crate::more_load::Peak;
-use crate::{Outcome, Report};
+use crate::{Outcome, Report, Row};
 
 /// The rules that the line on them names.
 const RULES_MAX: usize = 3;
@@ -24,6 +24,9 @@ pub(super) fn totals(report: &Report) -> Vec<String> {
         Some(peak) => vec![with_more_load(report, peak), room(peak)],
         None => [
             Some(change_of_cost(report)),
+            raises(report),
+            offers(report),
+            left_out(report),
             held_back(report),
             Some(overloaded(report)),
         ]
@@ -38,7 +41,7 @@ pub(super) fn totals(report: &Report) -> Vec<String> {
     let unknown = total.unknown;
     let all = rows.len();
     let unknown =
-        (unknown > 0).then(|| format!("{unknown} of {all} autoscalers could not be judged."));
+        (unknown > 0).then(|| format!("{unknown} of {all} {} could not be judged.", report.noun()));
     let past = total.past_changes.iter().flat_map(|it| it.lines(rows));
     past.map(|it| harmless(&it))
         .chain(known.into_iter().filter(|_| is_simulated))
@@ -49,15 +52,22 @@ pub(super) fn totals(report: &Report) -> Vec<String> {
 /// What must be said once about savings by sizes.
 pub(super) fn unseen(report: &Report) -> Option<String> {
     let mut sizes = report.rows().iter().filter_map(|row| row.new_sizes());
-    sizes
-        .any(|it| it.cpu_limit.is_none())
-        .then(|| UNSEEN.to_owned())
+    sizes.any(Sizes::is_saving).then(|| UNSEEN.to_owned())
 }
 
 fn change_of_cost(report: &Report) -> String {
     let total = &report.total;
-    let Cost { before, after } = total.cost;
-    let [saving, adding] = [&total.saved, &total.added].map(|it| it.autoscalers);
+    let Cost { before, after } = total.with_left_out(total.cost);
+    let count = |sign: f64| {
+        report
+            .rows()
+            .iter()
+            .filter(|row| {
+                sign * row.saving() > 0.0 || row.saving() == 0.0 && sign * row.saved_hours() > 0.0
+            })
+            .count()
+    };
+    let [saving, adding] = [1.0, -1.0].map(count);
     if saving + adding == 0 {
         return "No saving was found.".to_owned();
     }
@@ -82,9 +92,10 @@ fn change_of_cost(report: &Report) -> String {
     }
 
     let mut text = format!(
-        "The changes for {} of {} autoscalers {verb} {:.0}% of the cost: on average {}.",
+        "The changes for {} of {} {} {verb} {:.0}% of the cost: on average {}.",
         saving + adding,
         report.rows().len(),
+        report.noun(),
         total.saved_percent.abs(),
         amounts.join(", and ")
     );
@@ -101,6 +112,93 @@ fn change_of_cost(report: &Report) -> String {
     text
 }
 
+/// Such as `1.2 cores and 3 GiB`, with the price of a month if that is known.
+fn requests_in_words(reserved: Reserved) -> String {
+    let requests = format!(
+        "{} cores and {} GiB",
+        amount(reserved.cores),
+        amount(reserved.gib)
+    );
+    match reserved.monthly {
+        Some(monthly) => format!("{requests}, or {} a month", amount(monthly)),
+        None => requests,
+    }
+}
+
+fn raises(report: &Report) -> Option<String> {
+    let names = |is_meant: fn(Action) -> bool| {
+        let rows = report.rows().iter().filter(|row| {
+            row.sizes().is_some_and(|sizes| {
+                sizes
+                    .too_small
+                    .iter()
+                    .any(|finding| is_meant(finding.action))
+            })
+        });
+        Some(first_names(rows.map(Row::title).collect())).filter(|names| !names.is_empty())
+    };
+
+    let raised =
+        names(|action| action != Action::Reported).map(|names| match report.total.raises {
+            Some(price) => format!(
+                "Too small, and raised: {names}. That adds {}, which the total includes.",
+                requests_in_words(price)
+            ),
+            None => format!("Too small, and raised: {names}."),
+        });
+    let reported = names(|action| action == Action::Reported)
+        .map(|names| format!("Too small, but left to a person: {names}."));
+    raised
+        .into_iter()
+        .chain(reported)
+        .reduce(|one, other| format!("{one} {other}"))
+}
+
+fn offers(report: &Report) -> Option<String> {
+    let percent = report.total.saved_percent_with_offers?;
+    let names = first_names(
+        report
+            .rows()
+            .iter()
+            .filter(|row| row.offer().is_some())
+            .map(Row::title)
+            .collect(),
+    );
+    Some(format!(
+        "With a first HPA for {names}, the saving would be {percent:.0}%. --patches DIR writes those into DIR/offers."
+    ))
+}
+
+fn left_out(report: &Report) -> Option<String> {
+    let total = &report.total;
+    let all = total.with_left_out(total.cost).before.weight;
+    let with_share = |what: &str, reserved: Option<Reserved>| match reserved.filter(|_| all > 0.0) {
+        Some(reserved) => format!("{what} ({:.0}% of the cost)", 100.0 * reserved.weight / all),
+        None => format!("{what} (their cost is unknown, and not in the total)"),
+    };
+
+    let groups = total
+        .left_out
+        .iter()
+        .map(|group| with_share(&group.what, group.reserved));
+    let groups: Vec<_> = groups
+        .chain(
+            total
+                .injected_sidecars
+                .map(|reserved| with_share("injected sidecars", Some(reserved))),
+        )
+        .collect();
+    (!groups.is_empty()).then(|| format!("Not sized: {}.", harmless(&groups.join(", "))))
+}
+
+fn first_names(mut names: Vec<String>) -> String {
+    if names.len() > NAMED_MAX {
+        let more = names.split_off(NAMED_MAX).len();
+        names.push(format!("and {more} more"));
+    }
+    harmless(&names.join(", "))
+}
+
 fn held_back(report: &Report) -> Option<String> {
     let rules = report.total.held_back.iter().take(RULES_MAX);
     let rules: Vec<_> = rules
@@ -109,18 +207,15 @@ fn held_back(report: &Report) -> Option<String> {
 
     (report.rows().len() > 1 && !rules.is_empty()).then(|| {
         format!(
-            "What holds back most, and for how many autoscalers: {}.",
+            "What holds back most, and for how many {}: {}.",
+            report.noun(),
             rules.join(", ")
         )
     })
 }
 
 fn overloaded(report: &Report) -> String {
-    let rows = report
-        .rows()
-        .iter()
-        .filter(|row| row.judgement.overloaded)
-        .take(NAMED_MAX);
+    let rows = report.rows().iter().filter(|row| row.judgement.overloaded);
     let named = rows.filter_map(|row| {
         Some(format!(
             "{} ({})",
@@ -129,15 +224,12 @@ fn overloaded(report: &Report) -> String {
         ))
     });
 
-    let mut named: Vec<_> = named.collect();
-    if report.total.overloaded > NAMED_MAX {
-        named.push(format!("and {} more", report.total.overloaded - NAMED_MAX));
-    }
+    let named = first_names(named.collect());
 
     if named.is_empty() {
         "No simulated workload is overloaded.".to_owned()
     } else {
-        format!("Overloaded: {}.", harmless(&named.join(", ")))
+        format!("Overloaded: {named}.")
     }
 }
 
@@ -145,10 +237,11 @@ fn with_more_load(report: &Report, peak: &Peak) -> String {
     let rows = report.rows();
 
     format!(
-        "With {} times the load, {} of {} autoscalers are overloaded, and {} need a higher maximum.",
+        "With {} times the load, {} of {} {} are overloaded, and {} need a higher maximum.",
         peak.factor,
         report.total.overloaded,
         rows.len(),
+        report.noun(),
         rows.iter()
             .filter(|row| row.judgement.outcome == Outcome::Change)
             .count()

@@ -6,7 +6,7 @@ use flyball_manifest::yaml;
 use flyball_text::screen::Screen;
 use flyball_text::words::harmless;
 
-use super::{HEADS, NAMED_MAX, cells, heading, legend, missing, monthly_costs, notes_of, totals};
+use super::{NAMED_MAX, cells, heading, heads, legend, missing, monthly_costs, notes_of, totals};
 use crate::Report;
 
 /// Even a low terminal gets the notes that explain the verdict.
@@ -42,7 +42,7 @@ pub fn report_on_screen(
 }
 
 fn totals_and_table(report: &Report, screen: Screen) -> String {
-    let mut rows = vec![HEADS.map(str::to_owned).to_vec()];
+    let mut rows = vec![heads(report).to_vec()];
     rows.extend(report.rows().iter().map(|row| cells(row).to_vec()));
 
     let mut lines = totals(report);
@@ -133,7 +133,7 @@ fn commands(report: &Report, screen: Screen) -> String {
         _ if lines.is_empty() => return lines,
         [_] => "To apply the whole result, run:",
         _ => {
-            "Each line applies the whole result for one autoscaler. --details says why its other values stay."
+            "Each line applies the whole result for one workload. --details says why its other values stay."
         }
     };
     format!("\n{}{lines}", screen.paragraph("", title))

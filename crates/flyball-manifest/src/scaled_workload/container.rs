@@ -21,11 +21,14 @@ pub struct ContainerResources {
 
 /// A container that keeps running.
 #[derive(Clone, Debug)]
+#[expect(clippy::struct_excessive_bools, reason = "they are independent facts")]
 pub struct WorkloadContainer {
     /// Today's requests and limits.
     pub resources: ContainerResources,
     /// Whether admission adds it, so that the template lacks it.
     pub is_injected: bool,
+    /// Whether the template has it among the `initContainers`, as a native sidecar.
+    pub is_init_container: bool,
     /// The probe that kills it if it has not started in time.
     pub killing_probe: Option<KillingProbe>,
     /// Whether a variable or a volume passes its CPU request to a program.
@@ -93,6 +96,9 @@ impl WorkloadContainer {
                     memory_limit: pod.limit("memory", Some(name)).map(|milli| milli / 1000),
                 },
                 is_injected: specs.first().copied().and_then(in_spec).is_none(),
+                is_init_container: specs.first().is_some_and(|spec| {
+                    items(&spec["initContainers"]).any(|container| container["name"] == name)
+                }),
                 killing_probe: manifests
                     .first()
                     .copied()

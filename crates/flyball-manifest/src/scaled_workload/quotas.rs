@@ -127,13 +127,29 @@ impl NamespaceQuotas {
         .after_replacing(&self.today)
     }
 
-    /// Whether a quota has an entry such as `limits.cpu`.
+    /// The number of other workloads that count against these quotas.
+    pub fn other_workloads(&self) -> usize {
+        let others = self
+            .objects
+            .iter()
+            .filter(|other| !is_same_workload(other, &self.workload));
+        others
+            .filter(|other| other["spec"]["template"].is_object())
+            .count()
+    }
+
+    /// Whether a quota has an entry such as `limits.cpu`. `cpu` means `requests.cpu`.
     pub fn counts(&self, entry: &str) -> bool {
         let mut quotas = self
             .objects
             .iter()
             .filter(|object| object["kind"] == "ResourceQuota");
-        quotas.any(|quota| !quota["spec"]["hard"][entry].is_null())
+        let names = [entry, entry.trim_start_matches("requests.")];
+        quotas.any(|quota| {
+            names
+                .iter()
+                .any(|name| !quota["spec"]["hard"][name].is_null())
+        })
     }
 }
 

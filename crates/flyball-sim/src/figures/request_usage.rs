@@ -14,8 +14,6 @@ pub struct RequestUsage {
     pub above: i64,
     /// The seconds at the limit.
     pub at_limit: i64,
-    /// Those of the seconds above the request in which more pods could still come.
-    pub above_before_maximum: i64,
     /// The pods that would have been needed for the load above the request, summed over all seconds.
     pub missing: f64,
     /// The highest load of a pod, in thousandths of a core.
@@ -26,7 +24,6 @@ impl RequestUsage {
     /// The `request` and the `limit` are the loads of a whole pod with which its main container reaches them.
     pub fn of(world: &World, at: usize, replay: &Replay, request: f64, limit: f64) -> Self {
         let demand = Demand::of_resource("cpu", &world.workloads[world.autoscalers[at].target]);
-        let maximum = world.autoscalers[at].policy.replicas_max;
 
         let mut usage = Self::default();
         let Some(demand) = demand else {
@@ -43,11 +40,7 @@ impl RequestUsage {
             };
 
             usage.peak = usage.peak.max(most / ready);
-            let above = seconds_above(request);
-            usage.above += above;
-            if pods.ready < maximum {
-                usage.above_before_maximum += above;
-            }
+            usage.above += seconds_above(request);
             if request > 0.0 && most > request * ready {
                 let missing = loads.iter().map(|load| (load / request - ready).max(0.0));
                 usage.missing += missing.sum::<f64>();

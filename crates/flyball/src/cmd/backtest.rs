@@ -1,4 +1,4 @@
-//! `flyball backtest`: finds the autoscalers and Prometheus, shows the progress, and prints the report. The work is in
+//! `flyball backtest`: finds the workloads and Prometheus, shows the progress, and prints the report. The work is in
 //! `flyball-backtest`.
 
 mod files;
@@ -26,11 +26,12 @@ pub(crate) struct Untested(String);
 /// A query for the past of some autoscalers has failed.
 #[derive(Debug, Error)]
 #[error(
-    "a query has failed for {failed} of {all} autoscalers, so they could not be judged; check Prometheus, and run the command again"
+    "a query has failed for {failed} of {all} {noun}, so they could not be judged; check Prometheus, and run the command again"
 )]
 struct FailedQueries {
     failed: usize,
     all: usize,
+    noun: &'static str,
 }
 
 crate::exit::exit_code!(Object: Untested);
@@ -55,8 +56,11 @@ pub(crate) async fn run(mut args: Args) -> crate::Result<()> {
 
     let source = if has_files { None } else { live.as_ref() };
     let proposed = repository::of_proposal(&args, source).await?;
-    let subjects = subjects::find(&args, source, proposed.as_ref()).await;
-    let subjects = subjects.map_err(|error| args.names.with_path_reading(error))?;
+    let found = subjects::find(&args, source, proposed.as_ref()).await;
+    let subjects::Found {
+        subjects,
+        other_pods,
+    } = found.map_err(|error| args.names.with_path_reading(error))?;
     if subjects.is_empty() {
         return Ok(output::line(
             "The repository has the same settings as the cluster.",
@@ -83,6 +87,7 @@ pub(crate) async fn run(mut args: Args) -> crate::Result<()> {
         None => choice.release(None)?,
     });
     let mut options = args.options(&clock, &format!("{server:?} {address} {profile:?}"))?;
+    options.other_pods = other_pods;
     options.profile = profile.map(str::to_owned);
 
     super::tune::check_kept(&args.keep, &subjects.iter().map(manifest_of))?;
@@ -97,20 +102,14 @@ pub(crate) async fn run(mut args: Args) -> crate::Result<()> {
     if unread < all {
         let done = all - unread;
         output::to_stderr(format_args!(
-            "going on with an interrupted run: {done} of {all} autoscalers are done"
+            "going on with an interrupted run: {done} of {all} workloads are done"
         ));
     }
 
     let replayed = progress::watch("replayed", unread, |done| {
-        runtime.block_on(backtest.replay(done))
+        runtime.block_on(backtest.replay(&clock, args.search_time, done))
     });
-    let again = || format!("{}; the same command goes on from here", context());
-    replayed.with_context(again)?;
-
-    let searched = progress::watch("searched at most", backtest.unsearched(), |done| {
-        runtime.block_on(backtest.search(&clock, args.search_time, done))
-    });
-    searched.with_context(again)?;
+    replayed.with_context(|| format!("{}; the same command goes on from here", context()))?;
 
     if let Some(folder) = &args.scenarios {
         files::scenarios(&backtest, folder).await?;
@@ -132,29 +131,34 @@ pub(crate) async fn run(mut args: Args) -> crate::Result<()> {
     check_outcomes(&args, &report)
 }
 
-/// Fails if a proposal is worse or a query has failed. `--with` and `--load` answer for all autoscalers, so they also fail for one that
-/// is not judged.
+/// Fails if a proposal is worse or a query has failed. `--with` and `--load` answer for all autoscalers, and `--with` for each size that
+/// it changes, so they also fail for one that is not judged.
 fn check_outcomes(args: &Args, report: &Report) -> crate::Result<()> {
     let all = report.rows().len();
+    let noun = report.noun();
     let worse = report
         .rows()
         .iter()
-        .filter(|row| row.outcome() == Outcome::Worse)
+        .filter(|row| row.outcome() == Outcome::Worse && !row.is_of_operator())
         .count();
     if worse > 0 {
         return Err(crate::exit::Unexpected(format!(
-            "the proposal is worse for {worse} of {all} autoscalers; --allow-overload, --allow-cost and --wait set the limits, and \
+            "the proposal is worse for {worse} of {all} {noun}; --allow-overload, --allow-cost and --wait set the limits, and \
              --allow-rule accepts a rule by its name"
         ))
         .into());
     }
 
-    match (report.failed_queries(), report.unjudged().count()) {
-        (failed @ 1.., _) => Err(FailedQueries { failed, all }.into()),
-        (_, open @ 1..) if !args.with.is_empty() => Err(Untested(format!("the proposal can't be judged for {open} of {all} autoscalers")).into()),
-        (_, open @ 1..) if args.load.is_some() => {
-            Err(Untested(format!("{open} of {all} autoscalers could not be judged, so the totals leave out what they need")).into())
-        }
+    match (report.failed_queries(), report.missing_verdicts()) {
+        (failed @ 1.., _) => Err(FailedQueries { failed, all, noun }.into()),
+        (_, open @ 1..) if !args.with.is_empty() => Err(Untested(format!(
+            "the proposal can't be judged for {open} of {all} {noun}"
+        ))
+        .into()),
+        (_, open @ 1..) if args.load.is_some() => Err(Untested(format!(
+            "{open} of {all} {noun} could not be judged, so the totals leave out what they need"
+        ))
+        .into()),
         _ => Ok(()),
     }
 }

@@ -128,7 +128,7 @@ pub(super) fn field(text: &str) -> Result<String, &'static str> {
         .any(|it| text.starts_with(it));
     (is_field || keeps_a_resource(text))
         .then(|| text.to_owned())
-        .ok_or("write the path in the autoscaler, such as spec.minReplicas, or requests.cpu or requests.memory")
+        .ok_or("write the path in the autoscaler, such as spec.minReplicas, or requests.cpu, requests.memory or all")
 }
 
 /// Refuses a path of `--keep` that protects nothing in these HPAs and ScaledObjects. The field that was meant would be changed.

@@ -234,6 +234,13 @@ impl Name {
         })
     }
 
+    /// The word before its slash, unless that is a known type.
+    pub(crate) fn written_namespace(&self) -> Option<&str> {
+        self.prefix
+            .as_deref()
+            .filter(|_| matches!(self.of, Type::Other(_)))
+    }
+
     /// Its reading as `NAMESPACE/NAME`.
     pub(super) fn with_namespace(&self) -> Option<Self> {
         Some(Self {

@@ -3,14 +3,13 @@
 use flyball_manifest::scaled_workload::ObjectSource;
 use flyball_scenario::output::text::amount;
 use flyball_scenario::output::text::compare_requested;
-use flyball_scenario::scenario::scaled::written;
-use flyball_sim::figures::cost::MONTH_HOURS;
+use flyball_sim::figures::cost::{MONTH_HOURS, PodSize};
 use flyball_sim::number::{float, integer, integer32};
 use flyball_text::screen::duration::duration_in_words;
 use flyball_text::words::harmless;
 
 use super::held::held_values;
-use super::{FromTo, LowerTarget, Size, Sizes};
+use super::{ContainerSizes, FromTo, LowerTarget, Size, Sizes, TooSmall, changed};
 use crate::candidate::Candidate;
 use crate::case::Case;
 use crate::case::record::memory::memory_in_words;
@@ -18,7 +17,8 @@ use crate::cost::mean_pods;
 use crate::evaluate::Measured;
 use crate::knob::{self, Part};
 use crate::propose::sizes::Choice;
-use crate::rules::change::Change;
+use crate::propose::sizes::fixes::Fix;
+use crate::sized_value::Resource;
 use crate::text::difference::Difference;
 use crate::text::not_checked_sentence;
 
@@ -29,14 +29,17 @@ pub const UNSEEN: &str = "Requests only save money if nodes go away. No week sho
 impl Sizes {
     /// The changes in a few words, such as `CPU request 1 -> 500m, maximum 10 -> 20`.
     pub fn brief(&self) -> String {
-        let amounts = [
-            (Size::Request.words(), &self.request),
-            (Size::Memory.words(), &self.memory),
-            ("CPU limit", &self.cpu_limit),
-        ];
-        let amounts = amounts.into_iter().filter_map(|(name, it)| {
-            it.as_ref()
-                .map(|it| format!("{name} {} -> {}", it.from, it.to))
+        let amounts = self.resized_containers().flat_map(|container| {
+            let whose = if *container == self.main {
+                String::new()
+            } else {
+                format!(" of {}", harmless(&container.container))
+            };
+            container
+                .changes()
+                .map(move |(resource, FromTo { from, to })| {
+                    format!("{}{whose} {from} -> {to}", resource.words())
+                })
         });
 
         let bounds = [(Size::Minimum, self.minimum), (Size::Maximum, self.maximum)];
@@ -80,16 +83,14 @@ impl Sizes {
             .map(|(from, to)| FromTo { from, to });
         let idle_pods = idle_pods_note(case).filter(|_| new.memory_request <= old.memory_request);
 
-        let cores = |milli: i64| written(float(milli));
-        let bytes = |bytes: i64| memory_in_words(float(bytes));
+        let mut containers = case
+            .declared_containers()
+            .filter_map(|own| Some(ContainerSizes::new(own, whole.container(own.name())?)));
         let figures = Self {
-            container: new.name.clone(),
-            request: changed(cores(old.cpu_request), cores(new.cpu_request)),
-            memory: changed(bytes(old.memory_request), bytes(new.memory_request)),
-            cpu_limit: changed(
-                cores(old.cpu_limit.unwrap_or(0)),
-                cores(new.cpu_limit.unwrap_or(0)),
-            ),
+            main: containers.next()?,
+            sidecars: containers.collect(),
+            too_small: choice.fixes.iter().map(TooSmall::new).collect(),
+            raised: raised(case, choice),
             minimum: changed(today.minimum(), whole.minimum())
                 .filter(|minimum| minimum.to != settings.minimum()),
             maximum: changed(today.maximum(), whole.maximum())
@@ -102,11 +103,16 @@ impl Sizes {
             gain: gain(case, whole, monthly),
             monthly,
             notes: Vec::new(),
-            by_hand: idle_pods
-                .as_ref()
-                .map(|_| "raise the memory request or the memory target".to_owned()),
-            checks: idle_pods
-                .into_iter()
+            by_hand: match (&idle_pods, choice.fixes.iter().all(Fix::is_applied)) {
+                (Some(_), _) => Some("raise the memory request or the memory target".to_owned()),
+                (None, false) => Some("too small, and needs a person".to_owned()),
+                (None, true) => None,
+            },
+            checks: choice
+                .fixes
+                .iter()
+                .map(|fix| TooSmall::new(fix).text)
+                .chain(idle_pods)
                 .chain(not_checked_sentence(not_checked).filter(|_| whole != settings))
                 .chain(reminders(case, choice))
                 .collect(),
@@ -130,9 +136,9 @@ impl Sizes {
         } else {
             "That change with new sizes"
         };
-        let container = match self.resources().len() {
-            0 => String::new(),
-            _ => format!(" for the container {}", harmless(&self.container)),
+        let container = match self.main.changes().next() {
+            None => String::new(),
+            Some(_) => format!(" for the container {}", harmless(&self.main.container)),
         };
         let mut notes = vec![format!(
             "{with}{container}: {}. Together: {}.",
@@ -140,14 +146,13 @@ impl Sizes {
             self.gain
         )];
 
-        if self.cpu_limit.is_some() {
-            notes.push(
-                "That only helps a program with several threads, on a node with free CPU."
-                    .to_owned(),
-            );
+        if self.main.cpu_limit.is_some() {
+            notes.push("A higher CPU limit only helps a program with several threads, on a node with free CPU.".to_owned());
+        }
+        if self.before == self.after {
             return notes;
         }
-        if choice.whole.main().memory_request > case.unchanged.main().memory_request {
+        if choice.whole.main().memory_request > choice.reference.main().memory_request {
             notes.push("Today the memory target holds idle pods, and the larger memory request lets them go.".to_owned());
         }
 
@@ -165,12 +170,7 @@ impl Sizes {
         if new != old {
             notes.push(format!("The replica count is then {new} (today {old})."));
         }
-        notes.extend(
-            choice
-                .change(case)
-                .added_seconds_above_request()
-                .map(|(given, doubled)| added_overload(given, doubled)),
-        );
+        notes.extend(twice_the_load(case, choice));
         notes.extend(self.minimum.map(|_| reserve(case, &choice.whole)));
         notes
     }
@@ -186,8 +186,33 @@ fn replicas(measured: &Measured) -> String {
     }
 }
 
-fn changed<T: PartialEq>(from: T, to: T) -> Option<FromTo<T>> {
-    (from != to).then_some(FromTo { from, to })
+/// What the fixes add to the requests of all pods together, on average.
+fn raised(case: &Case, choice: &Choice) -> PodSize {
+    let (today, new) = (&case.unchanged, &choice.whole);
+    if !choice.fixes.iter().any(Fix::is_applied) {
+        return PodSize::default();
+    }
+
+    let added = |resource: Resource| {
+        let pairs = new.containers.iter().zip(&today.containers);
+        float(
+            pairs
+                .map(|(new, old)| (resource.of(new) - resource.of(old)).max(0))
+                .sum(),
+        )
+    };
+    let pods = mean_pods(&case.usage(new));
+    let more_pods = if new.minimum() > choice.settings.minimum() {
+        (pods - mean_pods(case.today())).max(0.0)
+    } else {
+        0.0
+    };
+    let old = case.pod_size(today);
+
+    PodSize {
+        cores: pods * added(Resource::CpuRequest) / 1000.0 + more_pods * old.cores,
+        bytes: pods * added(Resource::MemoryRequest) + more_pods * old.bytes,
+    }
 }
 
 /// The target that is only there for the sizes.
@@ -217,6 +242,10 @@ fn gain(case: &Case, whole: &Candidate, monthly: Option<FromTo<f64>>) -> String 
             "room for pods that were at their CPU limit for {}",
             duration_in_words(seconds)
         );
+    }
+
+    if case.pod_size(&case.unchanged).weight() == 0.0 && case.pod_size(whole).weight() > 0.0 {
+        return "pods that reserve what they use".to_owned();
     }
 
     let cost = case.cost(whole);
@@ -282,9 +311,6 @@ fn reminders(case: &Case, choice: &Choice) -> Vec<String> {
         .filter(|jvm| jvm.is_present && new.memory_request < old.memory_request);
     let lacks_budget =
         case.workload.source == ObjectSource::Cluster && !case.availability(whole).has_budget();
-    let with_higher_limit = case
-        .with_twice_the_cpu_limit(settings)
-        .filter(|_| new.cpu_limit == old.cpu_limit);
 
     let of_heap = jvm.and_then(|jvm| match jvm.largest_heap(new.memory_limit) {
         None => Some("The pod doesn't show how far the heap of its JVM may grow: check that against the new memory request.".to_owned()),
@@ -292,35 +318,38 @@ fn reminders(case: &Case, choice: &Choice) -> Vec<String> {
             format!("Its flags let the heap grow to {} in a rare surge, which is above the new memory request.", memory_in_words(heap))
         }),
     });
-    let of_limit =
-        with_higher_limit.and_then(|higher| Change::advised(case, settings, &higher).objection());
 
     let sentences = [
-        case.was_oom_killed(&new.name).then(|| {
-            "The main container was OOM-killed: raise its memory limit, or find its leak."
+        (new.memory_limit.is_none() && case.was_oom_killed(&new.name)).then(|| {
+            "The main container was OOM-killed without a memory limit, so its node was full."
                 .to_owned()
         }),
-        (new.cpu_request > old.cpu_request).then(|| {
+        (new.cpu_request > choice.reference.main().cpu_request).then(|| {
             "Each pod gets more traffic: check that it has the threads for that.".to_owned()
         }),
         (whole.minimum() < settings.minimum() && lacks_budget)
             .then(|| "No PodDisruptionBudget was found for these pods.".to_owned()),
         of_heap,
-        of_limit.map(|objection| format!("The CPU limit stays, because {}.", objection.why())),
     ];
     sentences.into_iter().flatten().collect()
 }
 
-/// The rules let a slight overload pass, so it is named.
-fn added_overload(given: i64, doubled: i64) -> String {
-    let in_record = duration_in_words(given.max(0));
-    let with_twice = duration_in_words(doubled.max(0));
+/// What smaller or fewer pods do with twice the load. The rules let a slight overload pass, so it is named.
+fn twice_the_load(case: &Case, choice: &Choice) -> Option<String> {
+    let (new, old) = (&choice.whole, &choice.reference);
+    let has_less_cpu = new
+        .containers
+        .iter()
+        .zip(&old.containers)
+        .any(|(new, old)| new.cpu_request < old.cpu_request);
 
-    match (given > 0, doubled > 0) {
-        (false, false) => "It adds no overload, even with twice the load.".to_owned(),
-        (false, true) => format!("With twice the load, it adds {with_twice} above the request."),
-        (true, _) => {
-            format!("It adds {in_record} above the request, and {with_twice} with twice the load.")
-        }
+    match choice.change(case).seconds_above_request() {
+        Some(seconds @ 1..) => Some(format!(
+            "With twice the load, the busiest pod is above its request for {}.",
+            duration_in_words(seconds)
+        )),
+        Some(_) => Some("It has no overload, even with twice the load.".to_owned()),
+        None => has_less_cpu
+            .then(|| "The pods hold twice their load without any further pod.".to_owned()),
     }
 }

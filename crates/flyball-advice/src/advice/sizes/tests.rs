@@ -2,7 +2,7 @@
 
 use flyball_manifest::scaled_workload::Input;
 use flyball_sim::number::{float, signed};
-use serde_json::json;
+use serde_json::{Value, json};
 
 use super::{Size, Sizes};
 use crate::advice::Advice;
@@ -18,7 +18,7 @@ impl Service {
         self.changed(|it| it.goal.wants_settings = false).advice()
     }
 
-    fn sizes(&self) -> Sizes {
+    pub(in crate::advice::sizes) fn sizes(&self) -> Sizes {
         self.sized_advice().sizes.unwrap()
     }
 
@@ -33,10 +33,97 @@ impl Service {
 }
 
 #[test]
-fn a_run_at_most_halves_the_requests_and_the_maximum_keeps_the_capacity() {
+fn an_idle_service_gets_twice_its_use_in_one_run_and_at_least_half_of_its_memory() {
+    let service = Service::idle().changed(|it| it.load["cpu"] = wave("30m", "90m"));
     assert_eq!(
-        Service::idle().sizes().brief(),
-        "CPU request 1 -> 500m, memory request 2Gi -> 1Gi, maximum 10 -> 20"
+        service.sizes().brief(),
+        "CPU request 1 -> 60m, memory request 2Gi -> 1Gi"
+    );
+}
+
+#[test]
+fn a_maximum_only_rises_until_it_holds_three_times_the_peak() {
+    let maximum = |today: i32| {
+        Service::idle()
+            .changed(|it| it.set_pods(3, today))
+            .sizes()
+            .maximum
+            .map(|it| it.to)
+    };
+
+    // 1800m at 70% of 400m need seven pods.
+    assert_eq!([maximum(10), maximum(4), maximum(3)], [None, Some(7), None]);
+}
+
+#[test]
+fn without_a_cpu_target_a_rare_peak_counts_less() {
+    let request = |load| {
+        Service::fixed(3)
+            .changed(|it| {
+                it.days = 7;
+                it.load["cpu"] = Value::clone(&load);
+            })
+            .sizes()
+            .main
+            .request
+            .unwrap()
+            .to
+    };
+    assert_eq!(
+        [request(json!("300m")), request(burst("300m", "1500m"))],
+        ["200m", "600m"]
+    );
+}
+
+#[test]
+fn a_memory_target_does_not_hold_a_request_that_adds_no_pod() {
+    let service = Service::idle().changed(|it| it.add_memory_target(80, 1200));
+    assert_eq!(service.sizes().brief(), "CPU request 1 -> 400m");
+}
+
+#[test]
+fn a_declared_sidecar_is_sized_in_its_own_list() {
+    let mut service = Service::fixed(3).changed(|it| {
+        it.add_recorded_sidecar(
+            &json!({"requests": {"cpu": "300m", "memory": "256Mi"}}),
+            0.002,
+            40.0,
+        )
+    });
+    let pod = &mut service.workload["spec"]["template"]["spec"];
+    let mut proxy = pod["containers"].as_array_mut().unwrap().pop().unwrap();
+    proxy["restartPolicy"] = "Always".into();
+    pod["initContainers"] = json!([proxy]);
+
+    let patch = service.sizes().workload_patch().unwrap();
+    let resources = json!({"requests": {"cpu": "10m", "memory": "128Mi"}});
+    assert_eq!(
+        patch["spec"]["template"]["spec"]["initContainers"],
+        json!([{"name": "proxy", "resources": resources}])
+    );
+}
+
+#[test]
+fn a_first_autoscaler_is_offered_on_top_of_the_sizes() {
+    let service = Service::fixed(8).changed(|it| {
+        it.days = 7;
+        it.load["cpu"] = wave("400m", "2");
+    });
+    let advice = service.advice();
+    let offer = advice.offer.unwrap();
+
+    assert_eq!(advice.sizes.unwrap().main.request.unwrap().to, "500m");
+    assert_eq!(
+        (offer.minimum, offer.maximum, offer.target_percent),
+        (4, 16, 70)
+    );
+    assert!((35.0..50.0).contains(&offer.saved_percent), "{offer:?}");
+    assert_eq!(
+        service
+            .changed(|it| it.load["cpu"] = burst("400m", "2"))
+            .advice()
+            .offer,
+        None
     );
 }
 
@@ -44,8 +131,11 @@ fn a_run_at_most_halves_the_requests_and_the_maximum_keeps_the_capacity() {
 fn the_margin_of_memory_depends_on_the_length_of_the_record() {
     for (days, expected) in [(14, Some("1312Mi")), (7, Some("1504Mi")), (6, None)] {
         let service = Service::idle()
-            .changed(|it| it.record.memory = Input::Read(memory(|_| 1000.0, days * 24)));
-        assert_eq!(service.sizes().memory.map(|it| it.to).as_deref(), expected);
+            .changed(|it| it.past("app").memory = Input::Read(memory(|_| 1000.0, days * 24)));
+        assert_eq!(
+            service.sizes().main.memory.map(|it| it.to).as_deref(),
+            expected
+        );
     }
 }
 
@@ -56,8 +146,8 @@ fn a_slow_leak_fits_the_request_for_three_weeks_without_a_deploy() {
     let mut record = memory(mib, RECORD_HOURS);
     record.oldest.truncate(120);
 
-    let service = Service::idle().changed(|it| it.record.memory = Input::Read(record.clone()));
-    assert_eq!(service.sizes().memory.unwrap().to, "1456Mi");
+    let service = Service::idle().changed(|it| it.past("app").memory = Input::Read(record.clone()));
+    assert_eq!(service.sizes().main.memory.unwrap().to, "1456Mi");
 }
 
 #[test]
@@ -68,14 +158,14 @@ fn a_target_stays_above_what_a_pod_may_use_without_any_load() {
     });
 
     // Four pods of 500m would share that load, but each may use its 115m by itself.
-    assert_eq!(service.sizes().request.unwrap().to, "550m");
+    assert_eq!(service.sizes().main.request.unwrap().to, "550m");
 }
 
 #[test]
 fn the_request_has_room_for_the_busiest_pod() {
-    // Each pod uses up to 200m, and the leader 420m more.
-    let service = Service::idle().changed(|it| it.set_spread(0.42, 1.4));
-    assert_eq!(service.sizes().request.unwrap().to, "650m");
+    // The mean pod uses up to 200m.
+    let service = Service::idle().changed(|it| it.imbalance = Some(2.0));
+    assert_eq!(service.sizes().main.request.unwrap().to, "800m");
 }
 
 #[test]
@@ -89,6 +179,7 @@ fn the_request_of_an_idle_sidecar_is_no_reserve() {
         service
             .changed(|it| it.record.main_share = Some(0.2))
             .sizes()
+            .main
             .request
             .unwrap()
             .to,
@@ -98,7 +189,7 @@ fn the_request_of_an_idle_sidecar_is_no_reserve() {
         service
             .changed(|it| it.record.main_share = Some(1.0))
             .rule_that_holds(Size::Request),
-        "overload"
+        "twice-the-load"
     );
 }
 
@@ -110,13 +201,14 @@ fn the_maximums_of_a_namespace_share_its_quota() {
             hpa["spec"]["scaleTargetRef"]["name"] = "mail".into();
             workload["metadata"]["name"] = "mail".into();
             it.others.extend([hpa, workload]);
+            it.set_pods(3, 4);
             it.add("ResourceQuota", &json!({"hard": {"pods": pods}}));
         })
     };
 
-    // Today each needs 13 pods with its rollout.
-    assert_eq!(with_quota(50).sizes().maximum.unwrap().to, 20);
-    assert_eq!(with_quota(28).sizes().maximum, None);
+    // The other one needs 13 pods with its rollout.
+    assert_eq!(with_quota(50).sizes().maximum.unwrap().to, 7);
+    assert_eq!(with_quota(19).sizes().maximum, None);
 }
 
 #[test]
@@ -135,41 +227,8 @@ fn a_lower_target_can_replace_the_reserve_if_starts_are_recorded() {
     });
     assert_eq!(service.sizes().brief(), "minimum 12 -> 6, target 70 -> 60");
 
-    let unknown = service.changed(|it| it.record.start = Input::Absent);
+    let unknown = service.changed(|it| it.past("app").start = Input::Absent);
     assert_eq!(unknown.sizes().brief(), "minimum 12 -> 7");
-}
-
-#[test]
-fn a_maximum_that_is_rounded_up_does_not_pay_for_slower_scale_ups() {
-    // With twice the load, the long step is just above today's maximum, and just below the new one.
-    let service = Service::idle().changed(|it| {
-        it.set_pods(24, 30);
-        it.days = 7;
-        it.app()["resources"]["requests"]["cpu"] = "500m".into();
-        it.keep.push("spec.minReplicas".to_owned());
-
-        let day = |day: i32| {
-            [
-                (0, "2"),
-                (10_000, "5500m"),
-                (11_000, "2"),
-                (20_000, "5500m"),
-                (21_000, "2"),
-                (30_000, "7550m"),
-                (33_600, "2"),
-            ]
-            .map(|(at, cores)| json!([day * 86_400 + at, cores]))
-        };
-        it.load["cpu"] = json!({"steps": (0..7).flat_map(day).collect::<Vec<_>>()});
-    });
-
-    let sizes = service.sizes();
-    let held = sizes.held.iter().find(|it| it.value == Size::Request);
-    assert!(
-        held.is_some_and(|it| it.why.contains("during scale-ups")),
-        "{} {held:?}",
-        sizes.brief()
-    );
 }
 
 #[test]
@@ -233,8 +292,8 @@ fn a_memory_request_keeps_a_margin_above_a_committed_heap() {
             .sizes()
     };
 
-    assert_eq!(with_flags("-Xms1800m").memory.unwrap().to, "2352Mi");
-    assert_eq!(with_flags("-XX:InitialRAMPercentage=75").memory, None);
+    assert_eq!(with_flags("-Xms1800m").main.memory.unwrap().to, "2352Mi");
+    assert_eq!(with_flags("-XX:InitialRAMPercentage=75").main.memory, None);
     assert!(
         with_flags("-Xmx3g")
             .checks

@@ -1,6 +1,4 @@
-//! The recorded working sets of a workload's containers.
-
-use std::collections::BTreeMap;
+//! The recorded working sets of one container.
 
 use flyball_sim::number::{float, integer, signed};
 
@@ -13,24 +11,51 @@ pub const RECORD_HOURS: usize = 14 * DAY_HOURS;
 /// Heaps and caches fill in these first hours of a container.
 const WARM_UP_HOURS: usize = 12;
 
+/// The margins above the peak, by the hours of the record. A few hours may be missing.
+const MARGINS: [(usize, f64); 2] = [(RECORD_HOURS - 12, 1.3), (7 * DAY_HOURS - 6, 1.5)];
+
+/// A container leaks if its lowest memory climbs by this factor from the second to the last quarter of its life.
+const CLIMB: f64 = 1.1;
+
 /// Working sets in bytes.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct MemoryRecord {
-    /// The highest working set of each container, by its name.
-    pub peaks: BTreeMap<String, f64>,
-    /// The highest working set of the main container in any pod, for each recorded hour.
+    /// The highest working set in any pod, for each recorded hour.
     pub hourly_peaks: Vec<f64>,
-    /// The lowest working set of the main container that has lived longest, for each of its hours.
+    /// The lowest working set of the container that has lived longest, for each of its hours.
     pub oldest: Vec<f64>,
 }
 
 impl MemoryRecord {
-    /// The highest working set of the main container.
+    /// The highest working set.
     pub(crate) fn peak(&self) -> f64 {
         highest(&self.hourly_peaks)
     }
 
-    /// The lowest working set of a warm main container.
+    /// Whether it has the week that a smaller request needs.
+    pub(crate) const fn has_a_week(&self) -> bool {
+        self.hourly_peaks.len() >= MARGINS[1].0
+    }
+
+    /// The multiple of the peak that a request should be. It was chosen on 1,042 pairs of weeks of virtual machines.
+    pub(crate) const fn margin(&self) -> f64 {
+        let [(hours, of_two_weeks), (_, of_less)] = MARGINS;
+        if self.hourly_peaks.len() >= hours {
+            of_two_weeks
+        } else {
+            of_less
+        }
+    }
+
+    /// Whether the memory climbs through a container's whole life. Unlike [`Self::daily_gain`], that also shows in a short one.
+    pub(crate) fn climbs(&self) -> bool {
+        let hours = self.oldest.len();
+        let quarter =
+            |number: usize| lowest(&self.oldest[hours * (number - 1) / 4..hours * number / 4]);
+        hours >= 4 && quarter(4) > CLIMB * quarter(2)
+    }
+
+    /// The lowest working set of a warm container.
     pub(crate) fn lowest(&self) -> f64 {
         lowest(self.warm_hours())
     }

@@ -134,7 +134,7 @@ impl Case {
         let is_idle = float(usage.pod_seconds) <= 1.1 * f64::from(least) * float(usage.seconds);
         if is_idle && least > 1 {
             values.extend(
-                self.lowest_available_minimum(least - least / 2)
+                self.lowest_available_minimum(&self.unchanged, least - least / 2)
                     .map(Value::from),
             );
         }

@@ -2,7 +2,7 @@
 
 use flyball_sim::figures::capacity::NEAR_PERCENT;
 
-use super::Choice;
+use super::{Base, Choice};
 use crate::candidate::Candidate;
 use crate::case::Case;
 use crate::cost::{Sample, WORTH};
@@ -20,10 +20,11 @@ const FACTOR_MAX: i64 = 4;
 /// The part by which they must lower the cost. Their saving assumes that a pod's memory hardly grows with its traffic.
 const WORTH_LARGER_PODS: f64 = 0.2;
 
-/// The `settings` with the smallest larger request that no other beats by enough for a change. It must also beat the `best` candidate.
-pub(super) fn propose(case: &Case, settings: &Candidate, best: &Candidate) -> Option<Choice> {
+/// The base with the smallest larger request that no other beats by enough for a change. It must also beat the `best` candidate.
+pub(super) fn propose(case: &Case, base: &Base, best: &Candidate) -> Option<Choice> {
+    let settings = &base.settings;
     // With more traffic, a pod may use more memory, and the autoscaler would then keep all pods.
-    if settings.scales_on("memory") {
+    if settings.scales_on("memory") || !settings.has_cpu_target() || base.fixed != *settings {
         return None;
     }
 
@@ -56,5 +57,5 @@ pub(super) fn propose(case: &Case, settings: &Candidate, best: &Candidate) -> Op
     accepted
         .iter()
         .find(is_unbeaten)
-        .map(|whole| Choice::new(settings, whole.clone(), settings))
+        .map(|whole| base.choice(whole.clone()))
 }

@@ -1,23 +1,28 @@
-//! Proposes another memory request: a smaller one, or a larger one with which a memory target lets idle pods go.
+//! Proposes another memory request: a smaller one that is at least half of today's, or a larger one with which a memory target lets idle pods go.
 
 use flyball_sim::number::{float, integer};
 
-use super::{Choice, WORTH_A_CHANGE};
+use super::{Base, Choice, WORTH_A_CHANGE, smallest_accepted};
 use crate::candidate::Candidate;
 use crate::case::Case;
 use crate::case::record::memory::{MIB, MemoryRecord};
 use crate::cost::mean_pods;
 use crate::load::Load;
 use crate::rules::change::Change;
+use crate::sized_value::Resource;
 
 /// A request is a multiple of so many bytes.
 const ROUNDED_TO: f64 = 16.0 * MIB;
 
-/// The smaller requests in bytes, from half of today's to the largest that is worth new pods.
-pub(crate) fn smaller_requests(case: &Case) -> Vec<i64> {
-    let today = float(case.unchanged.main().memory_request);
-    let multiples = integer((today / 2.0 / ROUNDED_TO).ceil()).max(1)
-        ..=integer((WORTH_A_CHANGE * today / ROUNDED_TO).floor());
+/// The smallest request that holds so many bytes.
+pub(super) fn rounded_up(bytes: f64) -> i64 {
+    integer((bytes / ROUNDED_TO).ceil() * ROUNDED_TO)
+}
+
+/// The smaller requests in bytes, from half of this one to the largest that is worth new pods.
+pub(crate) fn smaller_requests(request: i64) -> Vec<i64> {
+    let multiples = integer((float(request) / 2.0 / ROUNDED_TO).ceil()).max(1)
+        ..=integer((WORTH_A_CHANGE * float(request) / ROUNDED_TO).floor());
 
     // The bound is only reached by a request of 40 TiB.
     multiples
@@ -26,33 +31,41 @@ pub(crate) fn smaller_requests(case: &Case) -> Vec<i64> {
         .collect()
 }
 
-/// The candidate with the smallest of those requests that `is_accepted`, or else with its own. No rule is against more memory.
-pub(super) fn with_smallest_request(
+/// The candidate in which each container has the smallest of those requests that is accepted, or else its own.
+pub(super) fn with_smallest_requests(
     case: &Case,
+    reference: &Candidate,
     candidate: &Candidate,
-    is_accepted: impl Fn(&Candidate) -> bool,
 ) -> Candidate {
-    let with = |bytes: &i64| candidate.resized(|main| main.memory_request = *bytes);
-    let requests = smaller_requests(case);
-    if !requests
-        .last()
-        .is_some_and(|largest| is_accepted(&with(largest)))
-    {
-        return candidate.clone();
-    }
+    case.declared_containers()
+        .fold(candidate.clone(), |candidate, container| {
+            let amounts = smaller_requests(container.resources.memory_request);
+            let with =
+                |bytes| candidate.with_resource(container.name(), Resource::MemoryRequest, bytes);
+            let has_risen = reference
+                .container(container.name())
+                .is_some_and(|own| own.memory_request > container.resources.memory_request);
 
-    with(&requests[requests.partition_point(|bytes| !is_accepted(&with(bytes)))])
+            smallest_accepted(
+                case,
+                reference,
+                if has_risen { &[] } else { &amounts },
+                with,
+                |_| true,
+            )
+            .unwrap_or(candidate)
+        })
 }
 
-/// The `settings` with the request that lets idle pods go, if that is accepted.
-pub(super) fn letting_idle_pods_go(case: &Case, settings: &Candidate) -> Option<Choice> {
+/// The base with the request that lets idle pods go, if that is accepted.
+pub(super) fn letting_idle_pods_go(case: &Case, base: &Base) -> Option<Choice> {
     case.pods_without_memory_metric()?;
     let bytes = case.memory_request_for_idle_pods()?;
-    let whole = settings.resized(|main| main.memory_request = bytes);
+    let whole = base.fixed.resized(|main| main.memory_request = bytes);
 
-    Change::advised(case, settings, &whole)
+    Change::advised(case, &base.fixed, &whole)
         .is_accepted()
-        .then(|| Choice::new(settings, whole, settings))
+        .then(|| base.choice(whole))
 }
 
 impl Case {
@@ -94,14 +107,14 @@ impl Case {
             )
         };
         let peak = self
-            .record
+            .main_record()
             .memory
             .read()
             .map(MemoryRecord::peak)
             .or_else(of_load)?;
 
-        let bytes = self.silent_memory_request(today, peak);
-        (bytes.is_finite() && bytes > float(today.main().memory_request))
-            .then(|| integer((bytes / ROUNDED_TO).ceil() * ROUNDED_TO))
+        let lack = self.lack_for_memory_target(today, peak);
+        (lack.is_finite() && lack > 0.0)
+            .then(|| rounded_up(float(today.main().memory_request) + lack))
     }
 }

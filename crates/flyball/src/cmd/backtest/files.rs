@@ -3,6 +3,7 @@
 use std::fs;
 use std::path::Path;
 
+use flyball_backtest::offer::{OfferedAutoscaler, STEPS};
 use flyball_backtest::patches::Patches;
 use flyball_backtest::{Backtest, Outcome, Report, output as render};
 use flyball_manifest::yaml;
@@ -78,6 +79,8 @@ pub(super) fn of_report(args: &Args, report: &Report) -> crate::Result<()> {
         }
         replace_patch(&sizes, &second, patches.and_then(Patches::workload))?;
 
+        replace_offer(&folder.join("offers"), &name, row.offer())?;
+
         // Earlier releases wrote one part into each of these, which can do harm together with this result.
         for outdated in ["minimums", "requests"] {
             replace_patch(&folder.join(outdated), &name, None)?;
@@ -86,12 +89,32 @@ pub(super) fn of_report(args: &Args, report: &Report) -> crate::Result<()> {
     Ok(())
 }
 
-/// Without a `patch`, it removes that of an earlier run.
 fn replace_patch(folder: &Path, name: &str, patch: Option<&Value>) -> crate::Result<()> {
+    replace(folder, name, patch.map(yaml::write))
+}
+
+/// An offer is a whole manifest, after the steps that apply it safely.
+fn replace_offer(
+    folder: &Path,
+    name: &str,
+    offer: Option<&OfferedAutoscaler>,
+) -> crate::Result<()> {
+    let text = offer.map(|offer| {
+        let steps = STEPS
+            .iter()
+            .zip(1..)
+            .map(|(step, number)| format!("# {number}. {step}\n"));
+        steps.chain([yaml::write(&offer.manifest)]).collect()
+    });
+    replace(folder, name, text)
+}
+
+/// Without a `text`, it removes the file of an earlier run.
+fn replace(folder: &Path, name: &str, text: Option<String>) -> crate::Result<()> {
     let file = folder.join(name);
-    if let Some(patch) = patch {
+    if let Some(text) = text {
         fs::create_dir_all(folder).with_context(|| unwritable(folder))?;
-        return write(&file, &format!("{OWN_PATCH}{}", yaml::write(patch)));
+        return write(&file, &format!("{OWN_PATCH}{text}"));
     }
 
     // Git on Windows can have changed the line ends.

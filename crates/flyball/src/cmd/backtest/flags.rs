@@ -29,12 +29,12 @@ use crate::{go_flag, when};
 
 const EXIT_CODES: &str = "\
 Exit codes: 0 done; 1 a proposal is worse, or advice is unwritten; 2 wrong usage; 5 the cluster or Prometheus can't be used, or a query has \
-failed; 6 there is no such autoscaler, or --with or --load can't judge one.";
+failed; 6 there is no such workload, or --with or --load can't judge one.";
 
-/// Replay last week's load from Prometheus, and find better settings for each autoscaler.
+/// Replay last week's load from Prometheus, and find better sizes for each workload and better settings for its autoscaler.
 ///
-/// It reads the series of kube-state-metrics and cAdvisor, and changes nothing in the cluster. It only gives advice for autoscalers whose replayed
-/// replica counts agree with the recorded ones. With files, it reads their autoscalers in place of those of a cluster.
+/// It reads the series of kube-state-metrics and cAdvisor, and changes nothing in the cluster. It only changes the settings of autoscalers whose
+/// replayed replica counts agree with the recorded ones. With files, it reads their workloads in place of those of a cluster.
 #[derive(Debug, clap::Args)]
 #[command(after_help = EXIT_CODES)]
 #[command(mut_arg("autoscaler", |arg| arg.value_name("NAME|FILE").help(flags::NAME_OR_FILE)))]
@@ -45,7 +45,7 @@ pub(crate) struct Args {
     #[command(flatten)]
     pub(super) cluster: ClusterArgs,
 
-    /// The autoscalers of all namespaces
+    /// The workloads of all namespaces
     #[arg(short = 'A', long)]
     pub(super) all_namespaces: bool,
 
@@ -74,8 +74,8 @@ pub(crate) struct Args {
     #[command(flatten)]
     jobs: JobArgs,
 
-    /// Leave a field as it is, such as spec.behavior, spec.minReplicas, requests.cpu or requests.memory; can be repeated. Keeping
-    /// spec.maxReplicas also rules out a smaller CPU request
+    /// Leave a field as it is, such as spec.behavior, spec.minReplicas, requests.cpu, requests.memory or containers.NAME; can be repeated. The
+    /// annotation flyball.dev/keep does that for one workload or namespace
     #[arg(long, value_name = "PATH", value_parser = crate::cmd::tune::field, conflicts_with = "with")]
     pub(super) keep: Vec<String>,
 
@@ -92,10 +92,10 @@ pub(crate) struct Args {
     #[arg(long, value_name = "PERCENT", value_parser = clap::value_parser!(i64).range(1..), conflicts_with = "with")]
     peak: Option<i64>,
 
-    /// Time limit for the thorough search, which starts with the most promising autoscalers. After it, about ten settings are
-    /// tried for each remaining autoscaler
-    #[arg(long, value_name = "DURATION", default_value = "1m", value_parser = go_flag::duration)]
-    pub(super) search_time: Duration,
+    /// Time limit for the search for settings. After it, only about ten are tried for each remaining autoscaler, so the advice depends on
+    /// the machine [default: none]
+    #[arg(long, value_name = "DURATION", value_parser = go_flag::duration)]
+    pub(super) search_time: Option<Duration>,
 
     /// Give no advice, but compare these proposed manifests, or this GitOps repository, with today's; can be repeated
     #[arg(long, value_name = "FILE|DIR", conflicts_with = "patches")]
@@ -133,7 +133,7 @@ pub(crate) struct Args {
     #[arg(long, value_name = "FILE|-")]
     pub(super) csv: Option<PathBuf>,
 
-    /// Also write a patch for each advised change, and remove those that this run withdraws; a result with new sizes goes into DIR/sizes
+    /// Also write a patch for each advised change, and remove those that this run withdraws; a result with new sizes goes into DIR/sizes, and a first HPA into DIR/offers
     #[arg(long, value_name = "DIR")]
     pub(super) patches: Option<PathBuf>,
 

@@ -1,8 +1,9 @@
-//! Finds the autoscalers that `flyball backtest` tests, in a cluster or in files.
+//! Finds the workloads that `flyball backtest` tests, in a cluster or in files.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use flyball_backtest::cluster;
+use flyball_backtest::left_out::OtherPods;
 use flyball_backtest::subject::Subject;
 use flyball_cluster::client::Cluster;
 use flyball_cluster::unchecked::{not_listed, scaled_jobs};
@@ -16,13 +17,21 @@ use super::{Args, Untested};
 use crate::flags::names::Name;
 use crate::flags::{Lookup, is_in, metadata};
 
-/// The autoscalers of the command line. `live` is the cluster, unless they are read from files. There are only none if the
+/// What a backtest is about.
+#[derive(Default)]
+pub(super) struct Found {
+    pub subjects: Vec<Subject>,
+    /// If whole namespaces are meant, their other pods.
+    pub other_pods: OtherPods,
+}
+
+/// The workloads of the command line. `live` is the cluster, unless they are read from files. There are only none if the
 /// `repository` of `--with` changes none.
 pub(super) async fn find(
     args: &Args,
     live: Option<&Cluster>,
     repository: Option<&Repository>,
-) -> crate::Result<Vec<Subject>> {
+) -> crate::Result<Found> {
     let names = args.names.names()?;
     let mut proposal = Vec::new();
     if !args.with.is_empty() && repository.is_none() {
@@ -47,21 +56,51 @@ pub(super) async fn find(
 
     let lookup = Lookup::new(cluster, &args.cluster, false);
     let mut by_namespace = BTreeMap::<_, Vec<_>>::new();
+    let mut unscaled = Vec::new();
     for name in names {
         let namespace = match lookup.find(&name).await {
             Ok(found) => metadata(&found[0], "namespace").to_owned(),
             // A proposal can add an autoscaler, or name its own namespace.
-            Err(_) if !args.with.is_empty() => args.cluster.namespace(cluster).to_owned(),
-            Err(error) => return Err(error),
+            Err(_) if !args.with.is_empty() && name.written_namespace().is_none() => {
+                args.cluster.namespace(cluster).to_owned()
+            }
+            Err(error) => {
+                unscaled.push((name, error));
+                continue;
+            }
         };
         by_namespace.entry(namespace).or_default().push(name);
     }
 
+    // A name that is no autoscaler's can be that of a workload without one.
     let mut subjects = Vec::new();
-    for (namespace, names) in &by_namespace {
-        subjects.extend(in_namespace(args, &proposal, repository, live, names, namespace).await?);
+    for (name, not_found) in unscaled {
+        let written = name
+            .written_namespace()
+            .filter(|_| args.cluster.namespace.is_none());
+        let namespace = written.unwrap_or_else(|| args.cluster.namespace(cluster));
+        let found = in_namespace(
+            args,
+            &proposal,
+            repository,
+            live,
+            std::slice::from_ref(&name),
+            namespace,
+        )
+        .await;
+        subjects.extend(found.map_err(|_| not_found)?.subjects);
     }
-    Ok(subjects)
+    for (namespace, names) in &by_namespace {
+        subjects.extend(
+            in_namespace(args, &proposal, repository, live, names, namespace)
+                .await?
+                .subjects,
+        );
+    }
+    Ok(Found {
+        subjects,
+        ..Found::default()
+    })
 }
 
 /// `default` is the namespace to read, and that of manifests without one.
@@ -72,7 +111,7 @@ async fn in_namespace(
     live: Option<&Cluster>,
     names: &[Name],
     default: &str,
-) -> crate::Result<Vec<Subject>> {
+) -> crate::Result<Found> {
     let mut objects = Vec::new();
     let mut unread = Vec::new();
     if let Some(live) = live {
@@ -88,10 +127,7 @@ async fn in_namespace(
             }
         }
     } else {
-        objects = crate::manifest_files::objects(args.files.paths(), &args.render)?;
-        objects.retain(|object| {
-            args.all_namespaces || is_in(object, args.cluster.namespace.as_deref())
-        });
+        objects = of_files(args)?;
 
         let jobs = objects.iter().filter(|one| one["kind"] == SCALED_JOB);
         unread.extend(NotRead::scaled_jobs(jobs.count()));
@@ -124,21 +160,45 @@ async fn in_namespace(
     if subjects.is_empty() {
         return Err(Untested(match live {
             _ if !args.with.is_empty() && repository.is_none() => {
-                "the files of --with change no autoscaler, and no target of one".to_owned()
+                "the files of --with change no autoscaler and no workload".to_owned()
             }
             Some(_) if !args.all_namespaces => {
-                format!("there is no autoscaler in the namespace {default}: -A looks in all")
+                format!("there is no autoscaler and no workload in the namespace {default}: -A looks in all")
             }
-            _ => format!("there is no autoscaler in {place}"),
+            _ => format!("there is no autoscaler and no workload in {place}"),
         })
         .into());
     }
 
     if let Some(repository) = repository {
         let proposal = super::repository::proposal(repository, &subjects, &objects)?;
-        return Ok(Subject::proposed(&objects, &proposal, default));
+        subjects = Subject::proposed(&objects, &proposal, default);
     }
-    Ok(subjects)
+
+    let other_pods = match live {
+        _ if !(names.is_empty() && args.with.is_empty()) => OtherPods::default(),
+        Some(live) => {
+            let namespace = (!args.all_namespaces).then_some(default);
+            cluster::other_pods(live, namespace, &subjects)
+                .await
+                .unwrap_or_else(|_| OtherPods::unread())
+        }
+        None => OtherPods::of_manifests(&objects),
+    };
+    Ok(Found {
+        subjects,
+        other_pods,
+    })
+}
+
+fn of_files(args: &Args) -> crate::Result<Vec<Value>> {
+    let mut objects = crate::manifest_files::objects(args.files.paths(), &args.render)?;
+    objects.retain(|object| {
+        args.all_namespaces
+            || object["kind"] == "Namespace"
+            || is_in(object, args.cluster.namespace.as_deref())
+    });
+    Ok(objects)
 }
 
 /// The workloads of these autoscalers that the files don't have.

@@ -137,7 +137,7 @@ impl Changes {
             "--resize"
         };
 
-        let saves = sizes.is_change() && sizes.cpu_limit.is_none();
+        let saves = sizes.is_saving();
         let sentences = [
             sizes.notes.clone(),
             sizes.checks.clone(),
@@ -153,7 +153,7 @@ impl Changes {
         let mut fields = self.set.clone();
         fields.extend(sizes.fields());
         let mut parts = Vec::new();
-        if !sizes.resources().is_empty() {
+        if sizes.changes_pods() {
             parts.push(change_of_resources(
                 &args.scenario,
                 source,
@@ -185,10 +185,10 @@ impl Changes {
                 .push(format!("{flag} would write nothing: {why}"));
         } else if self.files != without_sizes {
             self.files = without_sizes;
-            let effect = if sizes.resources().is_empty() {
-                "no pod"
-            } else {
+            let effect = if sizes.changes_pods() {
                 "the pods"
+            } else {
+                "no pod"
             };
             self.text += "\n";
             self.text += &output::screen().paragraph(
