@@ -1,9 +1,10 @@
 //! The client for the query API of Prometheus, which Thanos, Mimir and VictoriaMetrics also have. It sends queries, waits when
-//! the server asks for that, and says why a query failed.
+//! the server asks for that, and says why a query failed. `chunks.rs` reads samples with remote read, where a server has that.
 //!
 //! It knows no metric and writes no PromQL. By default it returns no part of an answer. It follows no redirect.
 
 mod answer;
+pub mod chunks;
 mod listing;
 
 use std::sync::Arc;
@@ -61,6 +62,8 @@ pub struct Prometheus {
     partial_answers: PartialAnswers,
     /// For each of [`NO_PARTIAL`], whether the server has rejected it as unknown, as Google's does.
     rejected: Arc<[AtomicBool; 2]>,
+    /// Whether remote read has failed, or is not wanted.
+    lacks_chunks: Arc<AtomicBool>,
 }
 
 impl Prometheus {
@@ -88,6 +91,7 @@ impl Prometheus {
             waits: true,
             partial_answers: PartialAnswers::Refused,
             rejected: Arc::default(),
+            lacks_chunks: Arc::default(),
         }
     }
 

@@ -1,6 +1,8 @@
 //! What a reader needs of a series: every sample, or one value for each step. A server computes those values with one function of PromQL,
 //! and this module computes the same from samples.
 
+use std::ops::Range;
+
 /// Unix seconds and a value.
 pub(super) type Point = (f64, f64);
 
@@ -52,6 +54,34 @@ impl Need {
         };
         format!("{function}({selector}[{seconds}s])")
     }
+
+    /// What those queries give for the steps of a `time`, from the samples of one series. The time begins with a whole step.
+    pub(super) fn points(self, samples: &[Point], time: &Range<i64>) -> Vec<Point> {
+        let (Some(step), Some(first), Some(last)) = (self.step(), samples.first(), samples.last())
+        else {
+            return samples.to_vec();
+        };
+
+        let first = (first.0 as i64).max(time.start + 1) - 1;
+        let starts = first - first.rem_euclid(step)..time.end.min(last.0 as i64 + self.window());
+
+        let point = |start: i64| {
+            let end = time.end.min(start + step) as f64;
+            let from = (start + step - self.window()) as f64;
+            let later = &samples[samples.partition_point(|it| it.0 <= from)..];
+            let inside = &later[..later.partition_point(|it| it.0 <= end)];
+
+            let mut values = inside.iter().map(|(_, value)| *value);
+            let value = match self {
+                Self::Every | Self::Last(_) => values.next_back(),
+                Self::Lowest(_) => values.reduce(f64::min),
+                Self::Highest(_) => values.reduce(f64::max),
+                Self::Rate(window) => rate(inside, end, window as f64),
+            };
+            Some((end, value?))
+        };
+        starts.step_by(step as usize).filter_map(point).collect()
+    }
 }
 
 /// The rate at the time `end`, from the samples of the `window` seconds before it.
@@ -79,4 +109,49 @@ pub(super) fn rate(samples: &[Point], end: f64, window: f64) -> Option<f64> {
         before = before.min(sampled * first.1 / rise);
     }
     Some(rise * (sampled + before + to_edge(end - last.0)) / sampled / window)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_step_has_the_samples_after_its_start_and_up_to_its_end() {
+        let samples = [
+            (100.0, 5.0),
+            (100.5, 2.0),
+            (150.0, 9.0),
+            (200.0, 3.0),
+            (420.0, 7.0),
+        ];
+        for (need, expected) in [
+            (Need::Last(100), [(100.0, 5.0), (200.0, 3.0), (450.0, 7.0)]),
+            (
+                Need::Lowest(100),
+                [(100.0, 5.0), (200.0, 2.0), (450.0, 7.0)],
+            ),
+            (
+                Need::Highest(100),
+                [(100.0, 5.0), (200.0, 9.0), (450.0, 7.0)],
+            ),
+        ] {
+            assert_eq!(need.points(&samples, &(0..450)), expected, "{need:?}");
+        }
+    }
+
+    #[test]
+    fn a_rate_goes_on_after_a_reset_and_begins_no_earlier_than_its_counter() {
+        let samples = [
+            (30.0, 1000.0),
+            (90.0, 1120.0),
+            (150.0, 120.0),
+            (210.0, 240.0),
+            (270.0, 360.0),
+        ];
+        assert_eq!(rate(&samples, 300.0, 300.0), Some(2.0));
+        assert_eq!(
+            rate(&[(210.0, 0.0), (270.0, 60.0)], 300.0, 300.0),
+            Some(0.3)
+        );
+    }
 }

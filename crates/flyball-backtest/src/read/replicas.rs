@@ -32,11 +32,11 @@ impl Replicas {
     }
 
     /// Returns the first answer. If that is not whole, it adds the next one that differs.
-    pub(crate) async fn ask<F: Future<Output = Result<Vec<Series>, QueryError>>>(
+    pub(crate) async fn ask<E, F: Future<Output = Result<Vec<Series>, E>>>(
         self,
         send: impl Fn() -> F,
         is_whole: impl Fn(&[Series]) -> bool,
-    ) -> Result<Vec<Vec<Series>>, QueryError> {
+    ) -> Result<Vec<Vec<Series>>, E> {
         let first = send().await?;
 
         if self.tries > 1 && !is_whole(&first) {

@@ -1,6 +1,6 @@
 //! The one way to read recorded series: a selector, a time, and what is needed of it. No request has a join, a subquery or an aggregation.
 //!
-//! Staleness markers are left out, because the query API doesn't show them. It sends one request at a time.
+//! It takes the chunks of remote read where the server has them, and asks the query API otherwise. Both give the same points. Staleness markers are left out, because the query API doesn't show them. It sends one request at a time.
 
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -57,6 +57,22 @@ impl<'c> SampleReader<'c> {
         };
 
         let mut found = Found::default();
+        if start < until {
+            let time = start..until;
+            let with_window = start + step - need.window().max(step)..until;
+            let keep = |samples: &[Point]| need.points(samples, &time);
+
+            let send = || self.client.chunks(selector, with_window.clone(), keep);
+            if let Ok(answers) = self
+                .replicas
+                .ask(send, |it| is_whole(it, &time, need))
+                .await
+            {
+                found.add(answers, &time, need)?;
+                return Ok(found.into_series());
+            }
+        }
+
         while start < until {
             let span = &mut self.spans[usize::from(need != Need::Every)];
             let seconds = match (until - start).min(step.max(*span)) {

@@ -1,15 +1,17 @@
-//! Reads the answer to a query: its series, or the kind of its error. It sends nothing.
+//! Reads the answer to a query: its series, or the kind of its error. It passes over a good answer once, and sends nothing.
 //!
 //! Source: Prometheus docs/querying/api.md; Thanos docs/components/query.md; Mimir's runbooks, for the `err-mimir-` codes; Cortex's
 //! pkg/frontend/transport/handler.go, whose messages Amazon's service has, too.
 
 use std::collections::BTreeMap;
+use std::fmt;
 
 use flyball_text::words::harmless;
 use http::StatusCode;
-use serde::Deserialize;
+use serde::de::value::MapAccessDeserializer;
+use serde::de::{self, DeserializeOwned, IgnoredAny, MapAccess, Visitor};
+use serde::{Deserialize, Deserializer};
 use serde_json::Value;
-use serde_json::value::RawValue;
 use thiserror::Error;
 
 /// **Bound:** the characters of a server's message that an error keeps.
@@ -133,52 +135,127 @@ impl QueryError {
 }
 
 #[derive(Default, Deserialize)]
-#[serde(default, rename_all = "camelCase")]
-struct QueryResponse<'a> {
+#[serde(rename_all = "camelCase")]
+struct QueryResponse<D> {
+    #[serde(default)]
     status: String,
+    #[serde(default)]
     error_type: String,
     /// A text; in the errors of Google's APIs, an object with a `message`.
+    #[serde(default)]
     error: Value,
     /// Of a Status object, if the API server's proxy has failed.
+    #[serde(default)]
     message: String,
     warnings: Option<Vec<String>>,
     /// Of VictoriaMetrics.
+    #[serde(default)]
     is_partial: bool,
-    #[serde(borrow)]
-    data: Option<&'a RawValue>,
+    data: Option<D>,
 }
 
 #[derive(Deserialize)]
 #[serde(rename_all = "camelCase")]
-struct Data<'a> {
+struct Data {
     result_type: String,
-    #[serde(borrow)]
-    result: &'a RawValue,
+    #[serde(deserialize_with = "Option::deserialize")]
+    result: Option<Vec<Element>>,
 }
 
-/// A time and a value. The value is a text, because JSON has no NaN.
-type Point<'a> = (f64, &'a str);
+/// An element of a result. A scalar has a time and a text, and the others have series. The type may only be named after them.
+enum Element {
+    Series(Series),
+    Time(f64),
+    Text(String),
+}
 
 #[derive(Deserialize)]
-struct Row<'a> {
+struct Row {
     #[serde(default)]
     metric: BTreeMap<String, String>,
-    #[serde(default, borrow)]
-    value: Option<Point<'a>>,
-    #[serde(default, borrow)]
-    values: Vec<Point<'a>>,
+    value: Option<(f64, Number)>,
+    #[serde(default)]
+    values: Vec<(f64, Number)>,
+}
+
+/// A value is a text, because JSON has no NaN.
+#[derive(Clone, Copy)]
+struct Number(f64);
+
+impl<'de> Deserialize<'de> for Number {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        number(<&str>::deserialize(deserializer)?)
+            .map(Self)
+            .map_err(de::Error::custom)
+    }
+}
+
+fn number(text: &str) -> Result<f64, String> {
+    text.parse()
+        .map_err(|_| format!("{} is not a number", short(text)))
+}
+
+impl<'de> Deserialize<'de> for Element {
+    /// An untagged enum would first copy each series into a tree.
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        deserializer.deserialize_any(ElementVisitor)
+    }
+}
+
+struct ElementVisitor;
+
+impl<'de> Visitor<'de> for ElementVisitor {
+    type Value = Element;
+
+    fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("a series, a time or a value")
+    }
+
+    fn visit_map<A: MapAccess<'de>>(self, map: A) -> Result<Element, A::Error> {
+        let row = Row::deserialize(MapAccessDeserializer::new(map))?;
+        let points = row.value.into_iter().chain(row.values);
+        Ok(Element::Series(Series {
+            labels: row.metric,
+            points: points.map(|(at, value)| (at, value.0)).collect(),
+        }))
+    }
+
+    fn visit_u64<E>(self, at: u64) -> Result<Element, E> {
+        Ok(Element::Time(at as f64))
+    }
+
+    fn visit_f64<E>(self, at: f64) -> Result<Element, E> {
+        Ok(Element::Time(at))
+    }
+
+    fn visit_str<E>(self, text: &str) -> Result<Element, E> {
+        Ok(Element::Text(text.to_owned()))
+    }
 }
 
 /// The `data` of a response, unless the server has failed or has left out a part that it must not.
-pub(super) fn accepted_data(
+pub(super) fn accepted_data<D: DeserializeOwned>(
     code: StatusCode,
     body: &[u8],
     partial: PartialAnswers,
-) -> Result<&RawValue, QueryError> {
-    let answer: QueryResponse<'_> = serde_json::from_slice(body).unwrap_or_default();
-    let is_success = code.is_success() && answer.status == "success";
-    let Some(data) = answer.data.filter(|_| is_success) else {
-        return Err(failure(code, &answer, body));
+) -> Result<D, QueryError> {
+    let is_success = |status: &str| code.is_success() && status == "success";
+
+    let (data, answer) = match serde_json::from_slice::<QueryResponse<D>>(body) {
+        Ok(mut answer) if is_success(&answer.status) => match answer.data.take() {
+            Some(data) => (data, answer),
+            None => return Err(failure(code, &answer, body)),
+        },
+        Ok(answer) => return Err(failure(code, &answer, body)),
+        Err(error) => {
+            let answer: QueryResponse<IgnoredAny> =
+                serde_json::from_slice(body).unwrap_or_default();
+            return Err(if is_success(&answer.status) {
+                QueryError::Unreadable(short(&error.to_string()))
+            } else {
+                failure(code, &answer, body)
+            });
+        }
     };
     if partial == PartialAnswers::Accepted {
         return Ok(data);
@@ -200,49 +277,36 @@ pub(super) fn read(
     body: &[u8],
     partial: PartialAnswers,
 ) -> Result<QueryResult, QueryError> {
-    let unreadable = |error: serde_json::Error| QueryError::Unreadable(short(&error.to_string()));
-    let data = accepted_data(code, body, partial)?;
-    let data: Data<'_> = serde_json::from_str(data.get()).map_err(unreadable)?;
+    let data: Data = accepted_data(code, body, partial)?;
+    let elements = data.result.unwrap_or_default();
+    let malformed = || QueryError::Unreadable(format!("its result is no {}", data.result_type));
 
-    let text = data.result.get();
-    let rows: serde_json::Result<Option<Vec<Row<'_>>>> = match data.result_type.as_str() {
-        "vector" | "matrix" => serde_json::from_str(text),
-        "scalar" => serde_json::from_str(text).map(|point| {
-            Some(vec![Row {
-                metric: BTreeMap::new(),
-                value: Some(point),
-                values: Vec::new(),
-            }])
-        }),
-        other => {
+    let series = match (data.result_type.as_str(), &elements[..]) {
+        ("vector" | "matrix", _) => {
+            let series = elements.into_iter().map(|element| match element {
+                Element::Series(series) => Ok(series),
+                _ => Err(malformed()),
+            });
+            series.collect::<Result<_, _>>()?
+        }
+        ("scalar", [Element::Time(at), Element::Text(text)]) => vec![Series {
+            labels: BTreeMap::new(),
+            points: vec![(*at, number(text).map_err(QueryError::Unreadable)?)],
+        }],
+        ("scalar", _) => return Err(malformed()),
+        (other, _) => {
             let why = format!("its result is a {}, not a number", short(other));
             return Err(QueryError::Invalid(why));
         }
     };
 
-    let rows = rows.map_err(unreadable)?.into_iter().flatten();
     Ok(QueryResult {
-        series: rows.map(series).collect::<Result<_, _>>()?,
+        series,
         kind: data.result_type,
     })
 }
 
-fn series(row: Row<'_>) -> Result<Series, QueryError> {
-    let point = |(at, text): Point<'_>| match text.parse() {
-        Ok(value) => Ok((at, value)),
-        Err(_) => Err(QueryError::Unreadable(format!(
-            "{} is not a number",
-            short(text)
-        ))),
-    };
-    let points = row.value.into_iter().chain(row.values).map(point);
-    Ok(Series {
-        labels: row.metric,
-        points: points.collect::<Result<_, _>>()?,
-    })
-}
-
-fn failure(code: StatusCode, answer: &QueryResponse<'_>, body: &[u8]) -> QueryError {
+fn failure<D>(code: StatusCode, answer: &QueryResponse<D>, body: &[u8]) -> QueryError {
     let said = [
         answer.error.as_str(),
         answer.error["message"].as_str(),

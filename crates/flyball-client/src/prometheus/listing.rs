@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 
 use flyball_manifest::adapter::catalog::SeriesLabels;
 use http::StatusCode;
+use serde::de::IgnoredAny;
 use serde_json::value::RawValue;
 
 use super::answer::{self, PartialAnswers, QueryError, ResponseReader};
@@ -113,7 +114,7 @@ impl ResponseReader for ListingReader {
     }
 
     fn finish(self, code: StatusCode, partial: PartialAnswers) -> Result<SeriesLabels, QueryError> {
-        answer::accepted_data(code, &self.envelope, partial)?;
+        answer::accepted_data::<IgnoredAny>(code, &self.envelope, partial)?;
         Ok(self.found)
     }
 }

@@ -40,6 +40,10 @@ pub(crate) struct PrometheusArgs {
     #[arg(long, help_heading = "Prometheus")]
     prometheus_of_other_cluster: bool,
 
+    /// Read samples as JSON, not with remote read. That needs fewer bytes on a slow link, but more of the server's CPU
+    #[arg(long, help_heading = "Prometheus")]
+    prometheus_json: bool,
+
     #[command(flatten, next_help_heading = "Prometheus")]
     access: PrometheusAccess,
 }
@@ -96,6 +100,7 @@ impl PrometheusArgs {
                 "--prometheus-of-other-cluster",
                 self.prometheus_of_other_cluster,
             ),
+            ("--prometheus-json", self.prometheus_json),
         ];
         let switches = switches.into_iter().filter(|(_, is_on)| *is_on);
         flags
@@ -170,7 +175,10 @@ impl PrometheusArgs {
         live: Option<&Cluster>,
         clock: &Clock,
     ) -> crate::Result<(Prometheus, String)> {
-        let (client, address) = self.client(live, clock).await?;
+        let (mut client, address) = self.client(live, clock).await?;
+        if self.prometheus_json {
+            client = client.without_chunks();
+        }
 
         if self.prometheus.is_none() {
             output::to_stderr(output::harmless(&format!("using --prometheus {address}")));
