@@ -98,7 +98,9 @@ struct Deadline(Option<(Clock, Duration)>);
 
 impl Deadline {
     fn is_ahead(&self) -> bool {
-        self.0.as_ref().is_none_or(|(clock, end)| clock.elapsed() < *end)
+        self.0
+            .as_ref()
+            .is_none_or(|(clock, end)| clock.elapsed() < *end)
     }
 }
 
@@ -190,12 +192,20 @@ impl Backtest {
 
     /// Reads and judges each workload. `done` counts them. A search is limited by its replays, so that each machine gives the same
     /// advice. Only after the user's `search_time` do the remaining autoscalers get about ten candidates each.
-    pub async fn replay(&mut self, clock: &Clock, search_time: Option<Duration>, done: &AtomicUsize) -> Result<(), BacktestError> {
-        let deadline = &Deadline(search_time.map(|time| (clock.clone(), clock.elapsed().saturating_add(time))));
+    pub async fn replay(
+        &mut self,
+        clock: &Clock,
+        search_time: Option<Duration>,
+        done: &AtomicUsize,
+    ) -> Result<(), BacktestError> {
+        let deadline = &Deadline(
+            search_time.map(|time| (clock.clone(), clock.elapsed().saturating_add(time))),
+        );
         let source = &self.source;
         let open = self.subjects.iter_mut().filter(|(_, row)| row.is_none());
-        let work = open
-            .map(|(subject, row)| async move { (source.row(subject, deadline.clone()).await, subject, row) });
+        let work = open.map(|(subject, row)| async move {
+            (source.row(subject, deadline.clone()).await, subject, row)
+        });
         let mut results = stream::iter(work).buffer_unordered(source.options.parallel.max(1));
         while let Some((made, subject, row)) = results.next().await {
             // What could not be read is tried again by the next run.
@@ -282,7 +292,11 @@ const fn cpu_rate(row: &Row) -> CpuRate {
 
 impl HistoryReader {
     /// Judges a subject. Smoothing hides peaks, so it is only used if the replay doesn't fit without it.
-    async fn row(&self, subject: &Arc<Subject>, deadline: Deadline) -> Result<Result<Row, NoRecord>, BacktestError> {
+    async fn row(
+        &self,
+        subject: &Arc<Subject>,
+        deadline: Deadline,
+    ) -> Result<Result<Row, NoRecord>, BacktestError> {
         let work = move |recorded: &Recorded, options: &Options| {
             let row = |judge: &Judge<'_>| {
                 if deadline.is_ahead() {

@@ -80,7 +80,12 @@ fn services(count: usize) -> impl Iterator<Item = (Vec<usize>, Service)> {
 fn cost(advice: &Advice, days: i32) -> f64 {
     advice.new_sizes().map_or_else(
         || advice.advised.pod_hours(),
-        |sizes| sizes.after.weighted_pod_hours * (1.0 - sizes.raised.weight() * 24.0 * f64::from(days) / (sizes.after.core_hours + sizes.after.gib_hours / 8.0)),
+        |sizes| {
+            sizes.after.weighted_pod_hours
+                * (1.0
+                    - sizes.raised.weight() * 24.0 * f64::from(days)
+                        / (sizes.after.core_hours + sizes.after.gib_hours / 8.0))
+        },
     )
 }
 
