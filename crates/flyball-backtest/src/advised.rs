@@ -1,11 +1,11 @@
 //! The advice of a report with the live objects that it is for, so that it can be written into their sources.
 
 use flyball_advice::Fields;
-use flyball_advice::advice::sizes::Sizes;
+use flyball_advice::advice::sizes::{Action, Sizes};
 use flyball_advice::text::not_checked_sentence;
 use serde_json::Value;
 
-use crate::cost::Cost;
+use crate::cost::{Cost, Reserved};
 use crate::subject::Subject;
 use crate::total::saved_percent;
 use crate::{Outcome, Report, Row};
@@ -23,8 +23,14 @@ pub struct Advised<'a> {
     pub fields: &'a Fields,
     /// A strategic merge patch; null if the pods stay as they are.
     pub workload_patch: Value,
+    /// The name of its main container, if any size changes.
+    pub main_container: Option<&'a String>,
     /// Such as `-40% cost`.
     pub gain: String,
+    /// Such as `CPU request 1 -> 500m`.
+    pub summary: &'a str,
+    /// If an operator makes the workload and it has no autoscaler, the kind and the name of that operator's object.
+    pub operator: Option<&'a str>,
     /// What a reviewer should check, a sentence each.
     pub checks: Vec<String>,
     row: &'a Row,
@@ -68,10 +74,19 @@ impl Report {
                 workload,
                 fields: &row.judgement.fields,
                 workload_patch: sizes.and_then(Sizes::workload_patch).unwrap_or_default(),
+                main_container: sizes.map(|sizes| &sizes.main.container),
                 gain: crate::output::gain_of(row).unwrap_or_default(),
+                summary: &row.judgement.summary,
+                operator: row.owner.as_deref().filter(|_| row.is_of_operator()),
                 checks: sizes.map_or_else(
                     || Vec::from_iter(not_checked_sentence(&row.judgement.not_checked)),
-                    |sizes| sizes.checks.clone(),
+                    |sizes| {
+                        let others = sizes
+                            .checks
+                            .iter()
+                            .filter(|check| only_reported(sizes).all(|text| text != *check));
+                        others.cloned().collect()
+                    },
                 ),
                 row,
             })
@@ -91,8 +106,42 @@ impl Report {
         (cost, saved_percent(cost))
     }
 
+    /// What the raises among these changes add to the cost.
+    pub fn raises(changed: &[&Advised<'_>]) -> Option<Reserved> {
+        changed
+            .iter()
+            .filter_map(|it| it.row.judgement.raises)
+            .reduce(Reserved::plus)
+    }
+
+    /// What is too small but gets no higher value, each after the name of its workload.
+    pub fn only_reported(&self) -> impl Iterator<Item = (String, &str)> {
+        self.rows().iter().flat_map(|row| {
+            row.sizes()
+                .into_iter()
+                .flat_map(only_reported)
+                .map(|text| (row.title(), text))
+        })
+    }
+
+    /// The names of the workloads that are offered a first HPA.
+    pub fn offered(&self) -> impl Iterator<Item = String> {
+        self.rows()
+            .iter()
+            .filter(|row| row.offer().is_some())
+            .map(Row::title)
+    }
+
     /// The start and the end of the replayed time.
     pub fn time(&self) -> [&str; 2] {
         [&self.since, &self.until]
     }
+}
+
+fn only_reported(sizes: &Sizes) -> impl Iterator<Item = &str> {
+    let reported = sizes
+        .too_small
+        .iter()
+        .filter(|finding| finding.action == Action::Reported);
+    reported.map(|finding| finding.text.as_str())
 }

@@ -480,6 +480,11 @@ impl Subject {
         ControllingOwner::of(&workload).map(|owner| (owner.to_string(), owner.advice(&name)))
     }
 
+    /// Whether it has no autoscaler, and only its operator can change it.
+    pub fn is_of_operator(&self) -> bool {
+        !self.has_autoscaler() && self.operator().is_some()
+    }
+
     /// Whether the command must judge it to succeed. Without an autoscaler, that only holds if a proposal changes its size or its replicas.
     pub(crate) fn needs_verdict(&self) -> bool {
         let is_resized = |new: &Self| {

@@ -27,6 +27,7 @@ mod overrides;
 pub mod place;
 mod possible;
 pub mod proof;
+pub mod proposal;
 mod refusal;
 mod release;
 mod roots;

@@ -20,7 +20,7 @@ pub struct ContainerResources {
 }
 
 /// A container that keeps running.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, PartialEq)]
 #[expect(clippy::struct_excessive_bools, reason = "they are independent facts")]
 pub struct WorkloadContainer {
     /// Today's requests and limits.

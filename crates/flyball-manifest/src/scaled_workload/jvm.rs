@@ -16,7 +16,7 @@ const WORDS: [&str; 7] = [
 const VARIABLES: [&str; 5] = ["JAVA_", "_JAVA_", "JDK_", "JVM_", "CATALINA_"];
 
 /// What a container shows about a JVM.
-#[derive(Clone, Debug, Default)]
+#[derive(Clone, Debug, Default, PartialEq)]
 pub struct Jvm {
     /// Whether anything shows that it runs one.
     pub is_present: bool,
@@ -28,7 +28,7 @@ pub struct Jvm {
     largest_heap: Option<HeapSize>,
 }
 
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Copy, Debug, PartialEq)]
 enum HeapSize {
     Bytes(f64),
     PercentOfLimit(f64),

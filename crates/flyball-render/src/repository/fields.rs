@@ -9,7 +9,7 @@ use flyball_manifest::objects::Object;
 use serde_json::{Value, json};
 
 /// The lists in which a strategic merge patch finds an element by its name.
-const CONTAINERS: [&str; 2] = ["containers", "initContainers"];
+pub(super) const CONTAINERS: [&str; 2] = ["containers", "initContainers"];
 
 /// The names of fields, and the indices in lists.
 pub(super) type Steps = Vec<String>;
@@ -78,6 +78,15 @@ impl Field {
     /// Such as `spec.metrics[0].type`.
     pub(super) fn path(&self) -> String {
         path(&self.steps)
+    }
+
+    /// The name of its container in a workload.
+    pub(super) fn container_in<'w>(&self, workload: &'w Value) -> Option<&'w str> {
+        let list = self
+            .steps
+            .iter()
+            .position(|step| CONTAINERS.contains(&step.as_str()))?;
+        at(workload, self.steps.get(..list + 2)?)["name"].as_str()
     }
 
     pub(super) fn is_in(&self, object: &Value) -> bool {

@@ -7,7 +7,6 @@ use std::sync::Arc;
 
 use flyball_api::autoscaling;
 use flyball_api::json::{items, text};
-use flyball_api::options::PREFIX;
 use flyball_manifest::change::Change;
 use flyball_manifest::keda::{SCALED_OBJECT, ScaledObject};
 use flyball_manifest::objects::origin::place_to_change;
@@ -16,12 +15,13 @@ use serde_json::{Value, json};
 
 use super::Repository;
 use super::applied::gap;
-use super::fields::{Field, Identity, at, is_same, leaves, plain};
+use super::fields::{CONTAINERS, Field, Identity, at, is_same, leaves, plain};
 use super::links::Owner;
 use super::named::without_replaced;
 use super::place::Wanted;
 use super::release::{Release, Source};
 use super::roots::marks;
+use crate::NotRendered;
 use crate::application::sources;
 use crate::cluster::{is_autoscaler, listed};
 use crate::gitops::{APPLICATION, APPLICATION_SET, HELM_RELEASE, KUSTOMIZATION};
@@ -30,30 +30,13 @@ use crate::values::Values;
 
 /// **Bound:** the owners of a live object that are followed. They can form a loop.
 const CLAIMS_MAX: usize = 8;
-const CONTAINERS: &str = "/spec/template/spec/containers";
-/// The fields of a container that a rule for proposals reads.
-const CONTAINER_FIELDS: [&str; 7] = [
-    "resources",
-    "startupProbe",
-    "livenessProbe",
-    "command",
-    "args",
-    "env",
-    "envFrom",
-];
-/// The kinds besides the workload that such a rule reads.
-pub const POLICIES: [&str; 4] = [
-    "PodDisruptionBudget",
-    "LimitRange",
-    "ResourceQuota",
-    "ConfigMap",
-];
+const AUTOSCALERS: [&str; 2] = ["HorizontalPodAutoscaler", SCALED_OBJECT];
 const SETTINGS: [&str; 3] = ["minReplicas", "maxReplicas", "metrics"];
 
 /// The advice for a service of a cluster.
 #[derive(Debug)]
 pub struct Advice<'a> {
-    /// The live HPA or ScaledObject.
+    /// The live HPA or ScaledObject; null if the workload has neither.
     pub autoscaler: &'a Value,
     /// The live workload; null if it is not known.
     pub workload: &'a Value,
@@ -61,8 +44,8 @@ pub struct Advice<'a> {
     pub fields: &'a BTreeMap<String, Value>,
     /// A strategic merge patch with new resources for containers; null if there are none.
     pub workload_patch: &'a Value,
-    /// All live autoscalers that are known, also those without advice.
-    pub all_autoscalers: &'a [Value],
+    /// All live autoscalers and workloads that are known, also those without advice.
+    pub all_objects: &'a [Value],
 }
 
 /// An owner that a live object names in its labels or annotations.
@@ -111,9 +94,27 @@ impl Repository {
 
     /// The changes that the advice for a service needs in the repository. The error says why they are not known.
     pub fn wanted_for(&self, advice: &Advice<'_>) -> Result<Vec<Wanted>, String> {
+        if advice.autoscaler.is_null() {
+            let releases = self.releases_of_live(advice.workload)?;
+            self.check_namesakes(&releases[0], advice.workload, advice.all_objects)?;
+            self.check_same_pods(&releases[0], advice.workload)?;
+            return Ok(vec![self.wanted_for_workload(releases, advice)?]);
+        }
+
+        let of_autoscaler = self.wanted_for_autoscaler(advice)?;
+        match self.releases_of_workload(of_autoscaler.releases.clone(), advice.workload) {
+            // The autoscaler's advice also holds for a workload that is deployed from elsewhere.
+            Err(_) if advice.workload_patch.is_null() => Ok(vec![of_autoscaler]),
+            releases => Ok(vec![
+                of_autoscaler,
+                self.wanted_for_workload(releases?, advice)?,
+            ]),
+        }
+    }
+
+    fn wanted_for_autoscaler(&self, advice: &Advice<'_>) -> Result<Wanted, String> {
         let releases = self.releases_of_live(advice.autoscaler)?;
-        self.check_namesakes(&releases[0], advice)?;
-        let mut wanted = Vec::new();
+        self.check_namesakes(&releases[0], advice.autoscaler, advice.all_objects)?;
 
         let rendered = self.rendered_or_live(&releases[0], advice.autoscaler)?;
         let advised = Change::in_cluster(advice.autoscaler, advice.fields).map_err(|it| it.0)?;
@@ -122,20 +123,18 @@ impl Repository {
             let all = [&object.whole(), &advised.old, &advised.new].map(settings);
             self.check_equal(&releases[0], object, &all)?;
         }
+
         let manifest = rendered.map_or_else(|| advice.autoscaler.clone(), |it| it.whole());
         let change = Change::of_manifest(&manifest, advice.fields).map_err(|it| it.0)?;
         self.check_applied(&releases, advice.autoscaler, &change)?;
-        wanted.push(Wanted {
-            releases: releases.clone(),
-            change,
-        });
+        Ok(Wanted { releases, change })
+    }
 
-        let is_resized = !advice.workload_patch.is_null();
-        let releases = match self.releases_of_workload(releases, advice.workload) {
-            // The autoscaler's advice also holds for a workload that is deployed from elsewhere.
-            Err(_) if !is_resized => return Ok(wanted),
-            releases => releases?,
-        };
+    fn wanted_for_workload(
+        &self,
+        releases: Vec<Arc<Release>>,
+        advice: &Advice<'_>,
+    ) -> Result<Wanted, String> {
         let rendered = self.rendered_or_live(&releases[0], advice.workload)?;
         let advised = resized(advice.workload, advice.workload_patch)?;
         if let Some(object) = &rendered {
@@ -147,8 +146,74 @@ impl Repository {
         let new = resized(&old, advice.workload_patch)?;
         let change = Change { old, new };
         self.check_applied(&releases, advice.workload, &change)?;
-        wanted.push(Wanted { releases, change });
-        Ok(wanted)
+        Ok(Wanted { releases, change })
+    }
+
+    /// Whether the repository has the manifest of a live object. It lacks those of other repositories, and of charts that are not at hand.
+    pub fn has(&self, live: &Value) -> bool {
+        let is_elsewhere = |release: &Arc<Release>| match self.objects(release) {
+            Ok(_) => false,
+            Err(why) => release.folder.is_none() || matches!(why, NotRendered::Download(_)),
+        };
+        !self.candidates(live).iter().all(is_elsewhere)
+    }
+
+    /// Fails if the next deploy would give the load of a live `workload` without an autoscaler to other pods than those that were sized.
+    fn check_same_pods(&self, release: &Release, workload: &Value) -> Result<(), String> {
+        let differs = |what: String| {
+            Err(format!(
+                "the repository differs from the cluster: {what}; deploy or undo that first"
+            ))
+        };
+        let place = |object: &Object| object.location("").trim_start_matches("./").to_owned();
+        if let Some(autoscaler) = self.autoscaler_of(release, workload) {
+            return differs(format!(
+                "it has an autoscaler in {}, and none in the cluster",
+                place(&autoscaler)
+            ));
+        }
+
+        let Some(rendered) = self.rendered_or_live(release, workload)? else {
+            return Ok(());
+        };
+        match [&rendered.value, workload].map(|it| it["spec"]["replicas"].as_i64()) {
+            [Some(written), Some(live)] if written < live => differs(format!(
+                "spec.replicas is {written} in {}, and {live} in the cluster",
+                place(&rendered)
+            )),
+            _ => Ok(()),
+        }
+    }
+
+    /// The autoscaler that the repository has for a live `workload` of this release: next to it, or in another release of the same cluster.
+    pub(super) fn autoscaler_of(&self, release: &Release, workload: &Value) -> Option<Object> {
+        let Identity {
+            kind,
+            namespace,
+            name,
+        } = Identity::of(workload);
+        let siblings = self
+            .releases
+            .iter()
+            .map(AsRef::as_ref)
+            .filter(|it: &&Release| {
+                it.top().id == release.top().id
+                    && self.may_scale(it)
+                    && self.can_spell(it, &namespace, &name)
+            });
+
+        [release].into_iter().chain(siblings).find_map(|other| {
+            let scales_it = |object: &&Object| {
+                let target = &object.value["spec"]["scaleTargetRef"];
+                let own_namespace = text(&object.value["metadata"]["namespace"]);
+                is_autoscaler(object)
+                    && target["name"] == name
+                    && target["kind"].as_str().unwrap_or("Deployment") == kind
+                    && (own_namespace == namespace
+                        || own_namespace.is_empty() && other.id == release.id)
+            };
+            self.objects(other).ok()?.iter().find(scales_it).cloned()
+        })
     }
 
     /// Fails if a label or an annotation that only the `live` object has keeps its owner from applying a change.
@@ -173,49 +238,6 @@ impl Repository {
             }
         }
         Ok(())
-    }
-
-    /// The autoscaler, the workload and the policies that the repository has for a live service, if they have other settings than the
-    /// live ones. `None` if it does not have that service. `live_objects` have the policies of the cluster.
-    pub fn proposal_for(
-        &self,
-        autoscaler: &Value,
-        workload: &Value,
-        live_objects: &[&Value],
-    ) -> Result<Option<Vec<Value>>, String> {
-        let rendered = |releases: &[Arc<Release>], live: &Value| {
-            let release = &releases[0];
-            let object = self.object(release, &Identity::of(live));
-            let mut object = object
-                .map_err(|why| format!("{}: {why}", self.title(release)))?
-                .whole();
-            object["metadata"]["namespace"] = live["metadata"]["namespace"].clone();
-            flyball_manifest::upgrade(&mut object);
-            Ok::<_, String>(object)
-        };
-        if self.candidates(autoscaler).is_empty() {
-            return Ok(None);
-        }
-        let releases = self.releases_of_live(autoscaler)?;
-        let mut proposal = vec![rendered(&releases, autoscaler)?];
-
-        let behavior = |it: &Value| hpa_spec(it)["behavior"].clone();
-        let mut differs = !is_equal(&settings(&proposal[0]), &settings(autoscaler))
-            || behavior(&proposal[0]) != behavior(autoscaler)
-            || options(&proposal[0]) != options(autoscaler);
-        if let Ok(releases) = self.releases_of_workload(releases, workload) {
-            proposal.push(rendered(&releases, workload)?);
-            differs |= !is_equal(&resources(&proposal[1]), &resources(workload))
-                || has_other_pods(&proposal[1], workload);
-
-            let objects = self.objects(&releases[0]).unwrap_or_default();
-            let policies = policies_for(workload, &objects);
-            differs |= policies
-                .iter()
-                .any(|policy| is_new_policy(policy, live_objects));
-            proposal.extend(policies);
-        }
-        Ok(Some(if differs { proposal } else { Vec::new() }))
     }
 
     /// Whether Argo CD or Flux deploy anything from below the named folder.
@@ -251,7 +273,7 @@ impl Repository {
     }
 
     /// A workload is usually in the releases of its autoscaler.
-    fn releases_of_workload(
+    pub(super) fn releases_of_workload(
         &self,
         of_autoscaler: Vec<Arc<Release>>,
         workload: &Value,
@@ -266,7 +288,7 @@ impl Repository {
     }
 
     /// The releases from which a live object can come.
-    fn candidates(&self, live: &Value) -> Vec<Arc<Release>> {
+    pub(super) fn candidates(&self, live: &Value) -> Vec<Arc<Release>> {
         let identity = Identity::of(live);
         let claims = self.claims(live);
 
@@ -309,8 +331,7 @@ impl Repository {
             all.retain(|it| claim.spec.is_null() && it.owner().is_none_or(is_open));
         }
 
-        let is_workload = !live["spec"]["template"].is_null();
-        all.retain(|it| is_workload || has_claimed || self.may_scale(it));
+        all.retain(|it| is_workload(live) || has_claimed || self.may_scale(it));
         let is_candidate = |release: &Release| match self.objects(release) {
             Ok(objects) => objects.iter().any(|it| identity.can_be_that_of(it)),
             Err(_) => has_claimed || self.may_have(release, &identity),
@@ -323,7 +344,7 @@ impl Repository {
     }
 
     /// The releases of one installation, or of the clusters below a named folder.
-    fn releases_of_live(&self, live: &Value) -> Result<Vec<Arc<Release>>, String> {
+    pub(super) fn releases_of_live(&self, live: &Value) -> Result<Vec<Arc<Release>>, String> {
         let found = self.candidates(live);
         let Some(first) = found.first() else {
             return Err(self.why_absent(live));
@@ -361,8 +382,7 @@ impl Repository {
         );
 
         let mut likely = self.releases.iter().filter(|it| {
-            let vocabulary = self.vocabulary(it);
-            vocabulary.mentions_autoscaler
+            (is_workload(live) || self.vocabulary(it).mentions_autoscaler)
                 && self.can_spell(it, &identity.namespace, &identity.name)
         });
         let failed =
@@ -387,19 +407,17 @@ impl Repository {
         release: &Release,
         [namespace, name]: [&str; 2],
     ) -> bool {
-        ["HorizontalPodAutoscaler", SCALED_OBJECT]
-            .iter()
-            .any(|kind| {
-                let [kind, namespace, name] = [kind, namespace, name].map(str::to_owned);
-                self.may_have(
-                    release,
-                    &Identity {
-                        kind,
-                        namespace,
-                        name,
-                    },
-                )
-            })
+        AUTOSCALERS.iter().any(|kind| {
+            let [kind, namespace, name] = [kind, namespace, name].map(str::to_owned);
+            self.may_have(
+                release,
+                &Identity {
+                    kind,
+                    namespace,
+                    name,
+                },
+            )
+        })
     }
 
     /// Whether a release that can't be rendered shows signs of an object.
@@ -435,7 +453,9 @@ impl Repository {
                 .and_then(|it| it.file_name()?.to_str())
                 .unwrap_or_default(),
         };
-        is_like(&installation.name) || is_like(chart) || values.turn_on_autoscaling()
+        is_like(&installation.name)
+            || is_like(chart)
+            || AUTOSCALERS.contains(&identity.kind.as_str()) && values.turn_on_autoscaling()
     }
 
     /// The owners of a live object, the nearest one first.
@@ -534,8 +554,13 @@ impl Repository {
     }
 
     /// Fails if a manifest without a namespace may have been applied to several.
-    fn check_namesakes(&self, release: &Release, advice: &Advice<'_>) -> Result<(), String> {
-        let own = Identity::of(advice.autoscaler);
+    fn check_namesakes(
+        &self,
+        release: &Release,
+        live: &Value,
+        all_objects: &[Value],
+    ) -> Result<(), String> {
+        let own = Identity::of(live);
         let is_namesake = |other: &&Value| {
             let it = Identity::of(other);
             (&it.kind, &it.name) == (&own.kind, &own.name)
@@ -549,7 +574,7 @@ impl Repository {
             return Ok(());
         }
 
-        match advice.all_autoscalers.iter().find(is_namesake) {
+        match all_objects.iter().find(is_namesake) {
             None => Ok(()),
             Some(other) => Err(format!(
                 "{} has no namespace, and can also be the source of {}/{}; change it by hand if both may change",
@@ -595,6 +620,10 @@ impl Owner {
     }
 }
 
+fn is_workload(object: &Value) -> bool {
+    !object["spec"]["template"].is_null()
+}
+
 /// The fields of an owner that tell environments apart, other than values.
 fn origin(spec: &Value) -> Value {
     let path = |it: &Value| {
@@ -631,7 +660,7 @@ fn agrees(release: &Release, claims: &[Claim]) -> bool {
 }
 
 /// The `spec` of an HPA in version 2 with its defaults, also for a ScaledObject.
-fn hpa_spec(autoscaler: &Value) -> Value {
+pub(super) fn hpa_spec(autoscaler: &Value) -> Value {
     let mut hpa = autoscaler.clone();
     if hpa["kind"] == SCALED_OBJECT {
         hpa = ScaledObject::read(autoscaler).unpaused;
@@ -641,7 +670,7 @@ fn hpa_spec(autoscaler: &Value) -> Value {
 }
 
 /// The bounds and the metrics.
-fn settings(autoscaler: &Value) -> Value {
+pub(super) fn settings(autoscaler: &Value) -> Value {
     let spec = hpa_spec(autoscaler);
     let mut own: Value = SETTINGS.iter().map(|it| (*it, spec[it].clone())).collect();
     if autoscaler["kind"] == SCALED_OBJECT {
@@ -654,19 +683,9 @@ fn settings(autoscaler: &Value) -> Value {
     json!({"spec": own})
 }
 
-/// The annotations with Flyball's options.
-fn options(autoscaler: &Value) -> Vec<(&String, &Value)> {
-    let annotations = autoscaler["metadata"]["annotations"].as_object();
-    let all = annotations.into_iter().flatten();
-    let mut own: Vec<_> = all.filter(|(name, _)| name.starts_with(PREFIX)).collect();
-    own.sort_by_key(|(name, _)| *name);
-    own
-}
-
 /// The requests and limits of CPU and memory, by the names of the containers.
-fn resources(workload: &Value) -> Value {
-    let containers = items(workload.pointer(CONTAINERS).unwrap_or(&Value::Null));
-    let amounts = containers.map(|container| {
+pub(super) fn resources(workload: &Value) -> Value {
+    let amounts = containers(workload).map(|(_, container)| {
         let mut own = json!({});
         for (steps, value) in leaves(&container["resources"]) {
             if let [bound, resource] = &steps[..]
@@ -680,84 +699,20 @@ fn resources(workload: &Value) -> Value {
     amounts.collect()
 }
 
-/// Whether a rendered workload starts, rolls out or runs its programs in another way than the live one, which also has defaults.
-fn has_other_pods(rendered: &Value, live: &Value) -> bool {
-    let of_containers = ["containers", "initContainers"].into_iter().any(|list| {
-        let [rendered, live] =
-            [rendered, live].map(|workload| &workload["spec"]["template"]["spec"][list]);
-
-        items(rendered).count() != items(live).count()
-            || items(rendered).zip(items(live)).any(|(rendered, live)| {
-                CONTAINER_FIELDS
-                    .iter()
-                    .any(|field| !is_part_of(&rendered[field], &live[field]))
-                    || rendered["startupProbe"].is_null() != live["startupProbe"].is_null()
-            })
-    });
-    of_containers
-        || ["strategy", "progressDeadlineSeconds"]
-            .iter()
-            .any(|field| !is_part_of(&rendered["spec"][field], &live["spec"][field]))
-}
-
-/// The policies and ConfigMaps of a release that are in the namespace of a live workload.
-fn policies_for(workload: &Value, release: &[Object]) -> Vec<Value> {
-    let namespace = &workload["metadata"]["namespace"];
-    let policies = release
-        .iter()
-        .filter(|object| POLICIES.contains(&text(&object.value["kind"])))
-        .map(Object::whole);
-
-    let own = policies.filter(|policy| {
-        text(&policy["metadata"]["namespace"]).is_empty()
-            || policy["metadata"]["namespace"] == *namespace
-    });
-    own.map(|mut policy| {
-        policy["metadata"]["namespace"] = namespace.clone();
-        policy
-    })
-    .collect()
-}
-
-/// The ConfigMaps of a cluster are not listed, so they never count as new.
-fn is_new_policy(policy: &Value, live_objects: &[&Value]) -> bool {
-    let is_live = |live: &&Value| {
-        live["kind"] == policy["kind"]
-            && ["name", "namespace"]
-                .iter()
-                .all(|field| live["metadata"][field] == policy["metadata"][field])
-            && is_part_of(&policy["spec"], &live["spec"])
-    };
-    policy["kind"] != "ConfigMap" && !live_objects.iter().any(is_live)
-}
-
-/// Whether a live value has all that is rendered. An API server leaves out an empty text, `false`, and a delay of zero.
-fn is_part_of(rendered: &Value, live: &Value) -> bool {
-    leaves(rendered).into_iter().all(|(steps, value)| {
-        let own = at(live, &steps);
-        let is_delay = steps.last().is_some_and(|field| field.ends_with("Seconds"));
-        let is_left_out =
-            own.is_null() && (*value == "" || *value == false || is_delay && *value == 0);
-        value.is_null() || value.is_object() || is_left_out || is_same(value, own)
-    })
-}
-
-fn differences(rendered: &Value, live: &Value) -> Vec<Field> {
+pub(super) fn differences(rendered: &Value, live: &Value) -> Vec<Field> {
     let mut all = Field::between(rendered, live);
     all.retain(|it| !is_same(&it.old, &it.new));
     all
 }
 
-fn is_equal(rendered: &Value, live: &Value) -> bool {
-    differences(rendered, live).is_empty()
-}
-
 /// The workload with the resources of a strategic merge patch.
 fn resized(workload: &Value, patch: &Value) -> Result<Value, String> {
     let mut new = workload.clone();
-    for changed in items(patch.pointer(CONTAINERS).unwrap_or(&Value::Null)) {
+    for (list, changed) in containers(patch) {
         let name = text(&changed["name"]);
-        let all = new.pointer_mut(CONTAINERS).and_then(Value::as_array_mut);
+        let all = new
+            .pointer_mut(&format!("/spec/template/spec/{list}"))
+            .and_then(Value::as_array_mut);
         let container = all.into_iter().flatten().find(|it| it["name"] == name);
         let container = container.ok_or_else(|| format!("its workload has no container {name}"))?;
 
@@ -769,4 +724,12 @@ fn resized(workload: &Value, patch: &Value) -> Result<Value, String> {
         }
     }
     Ok(new)
+}
+
+/// Each container of a workload's template, after the name of its list.
+fn containers(workload: &Value) -> impl Iterator<Item = (&'static str, &Value)> {
+    let of_list = move |list| {
+        items(&workload["spec"]["template"]["spec"][list]).map(move |container| (list, container))
+    };
+    CONTAINERS.into_iter().flat_map(of_list)
 }

@@ -46,6 +46,8 @@ pub struct Placed {
 pub struct PlacedField {
     /// Such as `spec.maxReplicas`.
     pub path: String,
+    /// The name of the container that has it, if one does.
+    pub container: Option<String>,
     /// Null if it was missing.
     pub old: Value,
     /// Its value now.
@@ -210,6 +212,7 @@ impl Repository {
                 wishes.push(Wish {
                     service,
                     releases: releases.clone(),
+                    container: field.container_in(&rendered).map(str::to_owned),
                     field,
                 });
             }
@@ -280,13 +283,19 @@ impl Repository {
             .collect();
 
         for (at, step) in by_wish {
-            let Wish { service, field, .. } = &wishes.all[at];
+            let Wish {
+                service,
+                field,
+                container,
+                ..
+            } = &wishes.all[at];
             if let (Ok(fields), Some(Alternative { edits, key })) =
                 (&mut all[*service], step.alternatives.front())
             {
                 let file = edits[0].file();
                 fields.push(PlacedField {
                     path: field.path(),
+                    container: container.clone(),
                     old: field.old.clone(),
                     new: field.new.clone(),
                     file: file

@@ -20,6 +20,8 @@ pub(super) struct Wish {
     /// The releases that have its object, and that change together.
     pub releases: Vec<Arc<Release>>,
     pub field: Field,
+    /// The name of the container that has the field, if one does.
+    pub container: Option<String>,
 }
 
 /// Wishes that the same edits fulfil.

@@ -11,7 +11,7 @@ use serde_json::Value;
 
 use crate::output::harmless;
 
-/// The releases that are named as compared.
+/// The most names in one sentence.
 const NAMED_MAX: usize = 8;
 
 /// How a mention, the number of an issue or an address begins.
@@ -21,11 +21,18 @@ const LINKS: [&str; 6] = ["#", "@", "www", ":/", "GH-", "gh-"];
 pub(super) struct Outcome<'o> {
     pub service: &'o Advised<'o>,
     pub placed: &'o Result<Vec<PlacedField>, String>,
+    /// Whether it has no autoscaler, and the repository lacks it. Most clusters have such workloads, so that is no failure.
+    pub is_elsewhere: bool,
     /// The branch or tag that its Application follows, unless that is a main branch.
     pub revision: Option<String>,
 }
 
-pub(super) fn markdown(report: &Report, outcomes: &[Outcome<'_>], all: &Placed) -> String {
+pub(super) fn markdown(
+    report: &Report,
+    outcomes: &[Outcome<'_>],
+    of_operators: &[Advised<'_>],
+    all: &Placed,
+) -> String {
     let placed = outcomes
         .iter()
         .filter_map(|it| Some((it, it.placed.as_ref().ok()?)));
@@ -36,18 +43,21 @@ pub(super) fn markdown(report: &Report, outcomes: &[Outcome<'_>], all: &Placed) 
         .unjudged()
         .map(|(title, why)| format!("{}: {}.", code(&title), escaped(why)))
         .collect();
-    parts.extend(match (outcomes.len(), unjudged.len()) {
-        (0, 0) => {
-            Some("No change is advised. Without --write, `flyball backtest` says why.".to_owned())
-        }
-        (0, count) if count < report.rows().len() => {
-            Some("No change is advised for the services that could be judged.".to_owned())
-        }
-        _ => None,
-    });
+    parts.extend(
+        match (outcomes.len() + of_operators.len(), unjudged.len()) {
+            (0, 0) => Some(
+                "No change is advised. Without --write, `flyball backtest` says why.".to_owned(),
+            ),
+            (0, count) if count < report.rows().len() => {
+                Some("No change is advised for the services that could be judged.".to_owned())
+            }
+            _ => None,
+        },
+    );
     if !written.is_empty() {
         let services: Vec<_> = written.iter().map(|(it, _)| it.service).collect();
         parts.push(total(report, &services));
+        parts.extend(raises(&services));
         parts.push(table(&written));
         parts.extend(list(
             "Check before you merge",
@@ -55,15 +65,37 @@ pub(super) fn markdown(report: &Report, outcomes: &[Outcome<'_>], all: &Placed) 
         ));
     }
 
-    let refused = outcomes.iter().filter_map(|it| {
-        let why = escaped(it.placed.as_ref().err()?);
-        Some(format!(
-            "{} ({}): {why}.",
-            code(&it.service.title),
-            escaped(&it.service.gain)
+    let (elsewhere, refused): (Vec<_>, Vec<_>) = outcomes.iter().partition(|it| it.is_elsewhere);
+    let refused = refused
+        .into_iter()
+        .filter_map(|it| Some(unwritten(it.service, it.placed.as_ref().err()?)));
+    parts.extend(list("Not written", refused.collect()));
+
+    let elsewhere = elsewhere
+        .into_iter()
+        .filter_map(|it| Some((it.service, it.placed.as_ref().err()?.clone())));
+    let of_operators = of_operators.iter().filter_map(|service| {
+        Some((
+            service,
+            format!(
+                "an operator makes it from {}, so change it there",
+                service.operator?
+            ),
         ))
     });
-    parts.extend(list("Not written", refused.collect()));
+    let elsewhere = elsewhere.chain(of_operators).map(|(service, why)| {
+        format!(
+            "{} The advice: {}.",
+            unwritten(service, &why),
+            escaped(service.summary)
+        )
+    });
+    parts.extend(list("Not in this repository", elsewhere.collect()));
+
+    let reported = report
+        .only_reported()
+        .map(|(title, text)| format!("{}: {}", code(&title), escaped(text)));
+    parts.extend(list("Too small, but not raised", reported.collect()));
     parts.extend(list("Not judged", unjudged));
 
     if !present.is_empty() {
@@ -76,6 +108,7 @@ pub(super) fn markdown(report: &Report, outcomes: &[Outcome<'_>], all: &Placed) 
             names.join(", ")
         ));
     }
+    parts.extend(offers(report));
     if !written.is_empty() {
         parts.push(proof(&all.compared));
     }
@@ -91,13 +124,40 @@ fn total(report: &Report, services: &[&Advised<'_>]) -> String {
     let monthly = monthly
         .map(|(old, new)| format!(" A month costs {} instead of {}.", amount(new), amount(old)));
     let all = match report.rows().len() {
-        1 => "this service".to_owned(),
-        count => format!("all {count} autoscaled services"),
+        1 => "this workload".to_owned(),
+        count => format!("all {count} workloads"),
     };
     format!(
         "On the load from {since} to {until}, these changes {verb} {:.0}% of the cost of {all}.{}",
         percent.abs(),
         monthly.unwrap_or_default()
+    )
+}
+
+/// The price of what was too small.
+fn raises(services: &[&Advised<'_>]) -> Option<String> {
+    let price = Report::raises(services)?;
+    let monthly = price
+        .monthly
+        .map_or_default(|monthly| format!(", or {} a month", amount(monthly)));
+    Some(format!(
+        "That includes the price of raising what was too small: on average {} cores and {} GiB{monthly}.",
+        amount(price.cores),
+        amount(price.gib)
+    ))
+}
+
+fn offers(report: &Report) -> Option<String> {
+    let names: Vec<_> = report.offered().map(|title| code(&title)).collect();
+    (!names.is_empty()).then(|| format!("A first HPA would save more for {}. `--write` never adds one; `--patches DIR` writes them into `DIR/offers`.", first_names(names)))
+}
+
+fn unwritten(service: &Advised<'_>, why: &str) -> String {
+    format!(
+        "{} ({}): {}.",
+        code(&service.title),
+        escaped(&service.gain),
+        escaped(why)
     )
 }
 
@@ -116,22 +176,23 @@ fn table(written: &[(&Outcome<'_>, &Vec<PlacedField>)]) -> String {
 
         for PlacedField {
             path,
+            container,
             old,
             new,
             file,
             key,
         } in *placed
         {
-            let field = path
-                .rsplit_once(".resources.")
-                .map_or(path.as_str(), |(_, it)| it);
-            let own = [
-                code(field.trim_start_matches("spec.")),
-                value(old),
-                value(new),
-                code(file),
-                code(key),
-            ];
+            let field = match (path.rsplit_once(".resources."), container) {
+                (Some((_, resource)), Some(name))
+                    if outcome.service.main_container != Some(name) =>
+                {
+                    format!("{} of {}", code(resource), code(name))
+                }
+                (Some((_, resource)), _) => code(resource),
+                (None, _) => code(path.trim_start_matches("spec.")),
+            };
+            let own = [field, value(old), value(new), code(file), code(key)];
             let cells = [&first.take().unwrap_or_default()[..], &own].concat();
             lines.push(format!("| {} |", cells.join(" | ")));
         }
@@ -178,19 +239,19 @@ fn unparsed(all: &Placed) -> Vec<String> {
 }
 
 fn proof(compared: &BTreeSet<String>) -> String {
-    let mut names: Vec<_> = compared
-        .iter()
-        .take(NAMED_MAX)
-        .map(|it| escaped(it))
-        .collect();
-    if compared.len() > NAMED_MAX {
-        names.push(format!("and {} more", compared.len() - NAMED_MAX));
-    }
     format!(
         "Flyball has rendered each release that reads a changed file, before and after, and only these fields differ. \
          It can't see readers in other repositories or in CI scripts. Compared: {}.",
-        names.join(", ")
+        first_names(compared.iter().map(|it| escaped(it)).collect())
     )
+}
+
+fn first_names(mut names: Vec<String>) -> String {
+    if names.len() > NAMED_MAX {
+        let more = names.split_off(NAMED_MAX).len();
+        names.push(format!("and {more} more"));
+    }
+    names.join(", ")
 }
 
 fn list(heading: &str, items: Vec<String>) -> Option<String> {

@@ -8,7 +8,8 @@ use flyball_cluster::client::Cluster;
 use flyball_cluster::deployers::deployers;
 use flyball_lint::fix::valid::new_problem;
 use flyball_render::repository::Repository;
-use flyball_render::repository::matching::{Advice, POLICIES};
+use flyball_render::repository::matching::Advice;
+use flyball_render::repository::proposal::POLICIES;
 use serde_json::Value;
 
 use super::pull_request::{Outcome, markdown};
@@ -93,8 +94,18 @@ pub(super) fn proposal(
         .collect();
     let mut proposal = Vec::new();
     let mut absent = Vec::new();
-    for [autoscaler, workload] in subjects.iter().map(Subject::objects) {
-        let name = crate::flags::key(&autoscaler);
+    for subject in subjects {
+        let [autoscaler, workload] = subject.objects();
+        let name = crate::flags::key(if subject.has_autoscaler() {
+            &autoscaler
+        } else {
+            &workload
+        });
+        if subject.is_of_operator() {
+            absent.push(name);
+            continue;
+        }
+
         let unclear = |why| {
             Untested(output::harmless(&format!(
                 "{name} can't be compared: {why}. To leave it out, name the others"
@@ -111,7 +122,7 @@ pub(super) fn proposal(
 
     if absent.len() == subjects.len() {
         return Err(
-            Untested("the repository of --with has none of these autoscalers".to_owned()).into(),
+            Untested("the repository of --with has none of these workloads".to_owned()).into(),
         );
     }
     if !absent.is_empty() {
@@ -131,16 +142,18 @@ pub(super) fn write(
     report: &Report,
     subjects: &[Subject],
 ) -> crate::Result<()> {
-    let advised = report.advised(subjects);
-    let autoscalers = subjects.iter().map(Subject::objects).map(|[it, _]| it);
-    let autoscalers: Vec<_> = autoscalers.collect();
+    let (of_operators, advised): (Vec<_>, Vec<_>) = report
+        .advised(subjects)
+        .into_iter()
+        .partition(|service| service.operator.is_some());
+    let objects: Vec<_> = subjects.iter().flat_map(Subject::objects).collect();
     let wanted = advised.iter().map(|service| {
         repository.wanted_for(&Advice {
             autoscaler: &service.autoscaler,
             workload: &service.workload,
             fields: service.fields,
             workload_patch: &service.workload_patch,
-            all_autoscalers: &autoscalers,
+            all_objects: &objects,
         })
     });
     let wanted: Vec<_> = wanted.collect();
@@ -154,6 +167,9 @@ pub(super) fn write(
             .map(|((service, wanted), placed)| Outcome {
                 service,
                 placed,
+                is_elsewhere: placed.is_err()
+                    && service.autoscaler.is_null()
+                    && !repository.has(&service.workload),
                 revision: wanted
                     .iter()
                     .flatten()
@@ -164,12 +180,16 @@ pub(super) fn write(
     // A second run would only find that the files have the advice, so the text must be out before they change.
     let options = args.render.options();
     text_file::check_unchanged(&options)?;
-    output::important(&markdown(report, &outcomes, &placed)).with_context(|| {
+    output::important(&markdown(report, &outcomes, &of_operators, &placed)).with_context(|| {
         "can't print the text for the pull request, so nothing was written".to_owned()
     })?;
     text_file::change_all(&placed.files, &options)?;
 
-    match outcomes.iter().filter(|it| it.placed.is_err()).count() {
+    match outcomes
+        .iter()
+        .filter(|it| it.placed.is_err() && !it.is_elsewhere)
+        .count()
+    {
         0 => Ok(()),
         count => Err(Unexpected(format!(
             "the advice for {count} of {} services was not written",
