@@ -126,6 +126,7 @@ const LONG_UNIT: &[&str] = &[
     "run::tests::shared_reads::shared_reads_change",
     "verdict::a_healthy_moment",
     "verdict::demand_that_is_unserved",
+    "weeks::",
 ];
 const LONG_COMMANDS: &[&str] = &[
     "advice::pods::each_form_of_a_pod",

@@ -2,7 +2,9 @@
 
 use std::sync::Arc;
 
-use flyball_manifest::scaled_workload::{ObjectSource, ScaledWorkload, WorkloadObjects};
+use flyball_manifest::scaled_workload::{
+    AutoscalerObjects, ObjectSource, ScaledWorkload, WorkloadObjects,
+};
 use flyball_scenario::scenario::read::Document;
 use flyball_scenario::scenario::{Scenario, of_manifests};
 use flyball_sim::world::World;
@@ -50,7 +52,10 @@ fn bursts() -> Value {
 fn case_with(worlds: Vec<World>, record: Record, goal: Goal) -> Case {
     let objects = WorkloadObjects {
         workload: &Value::Null,
-        autoscaler: None,
+        autoscaler: Some(AutoscalerObjects {
+            manifest: &Value::Null,
+            hpa: &Value::Null,
+        }),
         others: &[],
         source: ObjectSource::Scenario,
         recorded_pod: None,

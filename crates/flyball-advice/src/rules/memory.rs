@@ -10,6 +10,7 @@ use flyball_sim::number::float;
 use super::change::{Change, Origin};
 use super::finding::{Check, Finding, fail_if, named_if_absent, required, worst};
 use super::when;
+use super::workload::unread_flags;
 use crate::candidate::Candidate;
 use crate::case::Case;
 use crate::case::record::memory::{MIB, MemoryRecord, memory_in_words};
@@ -167,7 +168,7 @@ pub(super) fn check_heap(change: Change<'_>) -> Check {
     let lowered: Vec<_> = when::with_less_memory(change)
         .map(|(new, _)| &new.name)
         .collect();
-    let mut unread_config_map = None;
+    let mut unread = Ok(());
 
     for (new, container) in change
         .new
@@ -214,18 +215,11 @@ pub(super) fn check_heap(change: Change<'_>) -> Check {
                 )
             })?;
         }
-        unread_config_map = unread_config_map.or_else(|| {
-            jvm.missing_config_map
-                .as_ref()
-                .filter(|_| is_lowered && !jvm.is_present)
-        });
+        if is_lowered {
+            unread = unread.and_then(|()| unread_flags(jvm));
+        }
     }
-
-    unread_config_map.map_or(Ok(()), |name| {
-        Err(Finding::beyond_input(format!(
-            "flags of a JVM in the ConfigMap {name}"
-        )))
-    })
+    unread
 }
 
 fn memory_limit(container: &ContainerResources) -> f64 {

@@ -107,7 +107,7 @@ const DECIDING: &[Row] = &[
     ("smallest-request", |it| { it.app()["resources"]["requests"]["cpu"] = "80m".into(); it.load["cpu"] = wave("10m", "20m"); }, less_cpu),
     ("smallest-request", |it| it.add_recorded_sidecar(&json!({"requests": {"cpu": "10m"}}), 0.001, 40.0), smaller_sidecar),
     ("cpu-use", |it| { it.remove_autoscaler(3); it.imbalance = Some(1.5); }, less_cpu),
-    ("cpu-use", |it| it.add_recorded_sidecar(&json!({"requests": {"cpu": "300m"}}), 0.08, 40.0), smaller_sidecar),
+    ("cpu-use", |it| { it.remove_autoscaler(3); it.add_recorded_sidecar(&json!({"requests": {"cpu": "300m"}}), 0.08, 40.0); }, smaller_sidecar),
     ("cpu-limit", Service::set_throttled, less_cpu),
     ("missing-peak", |it| it.record.gaps = vec![RecordGap { start: 0, seconds: 3600, is_busiest: true }], less_memory),
     ("earlier-cut", |it| it.add_cut(Resource::CpuRequest, 2000, CutState::Stands), less_cpu),
@@ -149,7 +149,8 @@ const DECIDING: &[Row] = &[
         let mut workload = it.workload.clone();
         workload["metadata"]["name"] = "mail".into();
         it.others.push(workload);
-        it.add("ResourceQuota", &json!({"hard": {"requests.memory": "15Gi"}}));
+        it.add_node("8", "32Gi");
+        it.add("ResourceQuota", &json!({"hard": {"requests.memory": "20Gi"}}));
     }, raise_memory),
     ("node-size", |it| it.add_node("4", "3200Mi"), raise_memory),
 
@@ -201,7 +202,7 @@ const STOPPED_BY_MISSING_INPUT: &[Row] = &[
     ("memory-per-pod", |it| { many_pods(it); it.past("app").memory = failed(); }, half_the_pods),
     ("memory-per-pod", |it| { many_pods(it); it.past("app").oom_kills = failed(); }, half_the_pods),
     ("memory-limit", |it| { it.add_memory_target(80, 1950); it.past("app").memory = Input::Absent; }, more_memory),
-    ("memory-target", |it| { it.add_memory_target(80, 500); it.past("app").memory = Input::Absent; it.set_target(30); }, less_cpu),
+    ("memory-target", |it| { it.add_memory_target(80, 500); it.past("app").memory = Input::Absent; it.hpa["spec"]["metrics"][0] = utilization("cpu", 30); }, less_cpu),
 ];
 
 /// What the input can't show is named, and the change goes on.
@@ -214,6 +215,7 @@ const NAMED_AS_NOT_CHECKED: &[Row] = &[
     ("quota", |it| it.add("ResourceQuota", &json!({"hard": {"requests.memory": "4GB"}})), |it| proposal(it, |new| new.set_pods(3, 12))),
     ("oom-kill", |it| it.past("app").oom_kills = Input::Absent, less_memory),
     ("heap", |it| it.app()["envFrom"] = json!([{"configMapRef": {"name": "settings"}}]), less_memory),
+    ("jvm", |it| it.app()["envFrom"] = json!([{"configMapRef": {"name": "settings"}}]), less_cpu),
     ("memory-usage", |it| it.past("app").memory = Input::Absent, less_memory),
     ("start warm-up", |it| it.past("app").start = Input::Absent, less_cpu),
     ("cpu-use", |it| it.imbalance = None, less_cpu),
@@ -223,7 +225,7 @@ const NAMED_AS_NOT_CHECKED: &[Row] = &[
 /// These rules only read what each case has: the flags, the manifests and a replay.
 const WITHOUT_OPTIONAL_INPUT: &str = "kept at-maximum slower-scale-up other-minimum more-missing-pods no-gain small-gain flaps other-load \
     unknown-capacity fields peak one-pod short-load one-core other-metrics guess lowest-minimum guaranteed read-by-program stateful-set metric \
-    more-pods smallest-request earlier-cut recent-change availability jvm untried-pods twice-the-load idle-usage request-alone late-jobs \
+    more-pods smallest-request earlier-cut recent-change availability untried-pods twice-the-load idle-usage request-alone late-jobs \
     overload cost request-above-limit";
 
 fn busy(service: &mut Service) {

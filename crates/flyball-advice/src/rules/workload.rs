@@ -2,10 +2,11 @@
 
 use flyball_manifest::scaled_workload::Input;
 use flyball_manifest::scaled_workload::container::{ContainerResources, WorkloadContainer};
+use flyball_manifest::scaled_workload::jvm::Jvm;
 use flyball_text::command_line::CommandLine;
 
 use super::change::{Change, Origin};
-use super::finding::{Check, Finding, fail_for, fail_if, named_if_absent};
+use super::finding::{Check, Finding, fail_for, fail_if, named_if_absent, worst};
 use super::steps::ONE_CORE_MILLI;
 use super::when;
 use crate::candidate::MAXIMUM;
@@ -169,12 +170,27 @@ pub(super) fn check_read_by_program(change: Change<'_>) -> Check {
 /// Without a CPU limit, JDKs before 11.0.17, 17.0.5 and 19 count their processors from the request, and take exactly one core for the
 /// whole node. The version rarely shows.
 pub(super) fn check_jvm_processors(change: Change<'_>) -> Check {
-    resized_containers(change).try_for_each(|(new, old, container)| {
+    worst(resized_containers(change).map(|(new, old, container)| {
         let counts = new.cpu_limit.is_none()
             && (old.cpu_request.max(new.cpu_request) >= ONE_CORE_MILLI || old.cpu_request == 0);
+        if !counts || new.cpu_request == old.cpu_request {
+            return Ok(());
+        }
+
         fail_if(
-            container.jvm.is_present && counts && new.cpu_request != old.cpu_request,
+            container.jvm.is_present,
             || "a JVM without a CPU limit may count its processors from the request",
-        )
-    })
+        )?;
+        unread_flags(&container.jvm)
+    }))
+}
+
+/// The flags in a ConfigMap that was not read can be the only sign of a JVM.
+pub(super) fn unread_flags(jvm: &Jvm) -> Check {
+    match jvm.missing_config_map.as_ref().filter(|_| !jvm.is_present) {
+        Some(name) => Err(Finding::beyond_input(format!(
+            "flags of a JVM in the ConfigMap {name}"
+        ))),
+        None => Ok(()),
+    }
 }

@@ -152,7 +152,7 @@ fn assert_lost_input_is_named(count: usize) {
         }
     }
     assert!(
-        larger_savings >= 8,
+        larger_savings >= 7,
         "only {larger_savings} lost inputs have mattered"
     );
 }

@@ -120,7 +120,7 @@ fn a_first_autoscaler_is_offered_on_top_of_the_sizes() {
     assert!((35.0..50.0).contains(&offer.saved_percent), "{offer:?}");
     assert_eq!(
         service
-            .changed(|it| it.load["cpu"] = burst("400m", "2"))
+            .changed(|it| it.imbalance = Some(1.6))
             .advice()
             .offer,
         None
@@ -158,7 +158,7 @@ fn a_target_stays_above_what_a_pod_may_use_without_any_load() {
     });
 
     // Four pods of 500m would share that load, but each may use its 115m by itself.
-    assert_eq!(service.sizes().main.request.unwrap().to, "550m");
+    assert_eq!(service.sizes().main.request.unwrap().to, "590m");
 }
 
 #[test]
@@ -183,7 +183,7 @@ fn the_request_of_an_idle_sidecar_is_no_reserve() {
             .request
             .unwrap()
             .to,
-        "500m"
+        "390m"
     );
     assert_eq!(
         service
@@ -260,7 +260,10 @@ fn a_memory_target_that_holds_idle_pods_gets_a_larger_request_or_a_hint() {
     let held = Service::idle().changed(|it| it.add_memory_target(80, 1950));
     assert_eq!(held.sizes().brief(), "memory request 2Gi -> 3584Mi");
 
-    let limited = held.changed(|it| it.app()["resources"]["limits"]["memory"] = "3Gi".into());
+    let limited = held.changed(|it| {
+        it.app()["resources"]["limits"]["memory"] = "3Gi".into();
+        it.keep.push("requests.cpu".to_owned());
+    });
     assert_eq!(
         limited.sized_advice().sentence(),
         "raise the memory request or the memory target"

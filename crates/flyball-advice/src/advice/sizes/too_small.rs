@@ -99,8 +99,8 @@ mod tests {
         assert_rows(&[
             (|_| {}, "", &[]),
             (|it| set_cpu(it, "100m"), "CPU request 100m -> 400m", &[Raised]),
-            (|it| set_cpu(it, "199m"), "CPU request 199m -> 400m", &[Raised]),
-            (|it| set_cpu(it, "200m"), "", &[]),
+            (|it| set_cpu(it, "190m"), "CPU request 190m -> 400m", &[Raised]),
+            (|it| set_cpu(it, "199m"), "", &[]),
             (|it| { set_cpu(it, "100m"); it.app()["resources"]["limits"]["cpu"] = "300m".into(); }, "CPU request 100m -> 300m", &[Raised]),
             (|it| it.set_memory(memory(|_| 2100.0, RECORD_HOURS)), "memory request 2Gi -> 2736Mi", &[Raised]),
             (|it| it.set_memory(memory(|_| 3900.0, RECORD_HOURS)), "memory request 2Gi -> 4Gi", &[Raised]),

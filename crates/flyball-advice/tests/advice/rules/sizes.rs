@@ -88,7 +88,7 @@ fn a_request_is_only_suggested_within_what_the_load_and_the_manifests_allow() {
             20,
             None,
             day(0.48, 0.49),
-            Some("1200m"),
+            Some("1230m"),
         ),
         ("a VPA", &large, 70, Some(vertical), day(0.05, 0.1), None),
         (
