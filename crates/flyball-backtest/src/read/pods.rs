@@ -79,18 +79,7 @@ impl Reader<'_> {
 
         if !found.is_empty() && self.inventory.has(CREATED) {
             for (key, created) in self.lowest_of_pods(CREATED, time).await? {
-                let ready = found.get(&key).map_or(f64::INFINITY, |pod| pod.ready);
-                let pod = Pod {
-                    uid: key.1.clone(),
-                    since: created,
-                    created: Some(created),
-                    ready: if ready.is_finite() {
-                        ready.max(created)
-                    } else {
-                        ready
-                    },
-                };
-                found.insert(key, pod);
+                add_creation(&mut found, key, created);
             }
         }
 
@@ -146,6 +135,31 @@ impl Reader<'_> {
             });
         }
         Ok(readiness.into_pods())
+    }
+}
+
+/// A pod that has no time of readiness was never ready.
+fn add_creation(found: &mut Found, mut key: (String, String), created: f64) {
+    // A scrape can drop the uid of some series only.
+    let later = found.range((key.0.clone(), String::new())..);
+    let namesakes = later.map(|(it, _)| it).take_while(|it| it.0 == key.0);
+    match namesakes.take(2).collect::<Vec<_>>()[..] {
+        [only] if key.1.is_empty() => key.clone_from(only),
+        [_, _] if key.1.is_empty() => return,
+        _ => {}
+    }
+
+    let uid = key.1.clone();
+    let pod = found.entry(key).or_insert(Pod {
+        uid,
+        since: created,
+        created: None,
+        ready: f64::INFINITY,
+    });
+    pod.since = created;
+    pod.created = Some(created);
+    if pod.ready.is_finite() {
+        pod.ready = pod.ready.max(created);
     }
 }
 

@@ -1,4 +1,5 @@
-//! Finds out whether a store has the cluster that a command is connected to: its newest samples must fit the live HPAs.
+//! Finds out whether a store has the cluster that a command is connected to: its newest samples must fit the live HPAs, or without those the
+//! live pods.
 //!
 //! Samples are always a little old. So a difference only counts if the HPA shows that it has not changed since then.
 
@@ -16,27 +17,30 @@ use flyball_hpa::kind::Kind;
 use flyball_text::words::harmless;
 use futures::future::join_all;
 
-use self::verdict::{Agreement, NewestSamples, is_other_cluster};
+use self::verdict::{Agreement, Difference, NewestSamples, is_other_cluster};
 use super::names;
 use super::place::Place;
-use super::query::{DESIRED, MAX, MIN, quoted};
+use super::query::{DEPLOYMENT_WANTED, DESIRED, MAX, MIN, quoted};
 use super::range::unless_refused;
 use super::samples::label;
+use super::steps::LOOKBACK;
 use crate::BacktestError;
 use crate::subject::Subject;
 
 /// Only recent releases of kube-state-metrics have it.
 const HPA_CREATED: &str = "kube_horizontalpodautoscaler_created";
-/// **Bound:** the autoscalers that are compared. Each needs a request.
+/// **Bound:** the workloads that are compared. Each needs a request.
 const COMPARED_MAX: usize = 20;
 /// Older samples are not compared.
 const WINDOW: &str = "30m";
 /// A copy of a series that has ended so many seconds before another is of an earlier pod of kube-state-metrics.
 const COPIES_WITHIN: f64 = 120.0;
 
-/// Most of the HPAs that can be compared differ from their samples.
+/// Most of the objects that can be compared differ from their samples.
 #[derive(Debug)]
 pub struct Mismatch {
+    /// Such as `HPAs`.
+    kinds: &'static str,
     differing: usize,
     compared: usize,
     example: String,
@@ -45,6 +49,7 @@ pub struct Mismatch {
 impl fmt::Display for Mismatch {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Self {
+            kinds,
             differing,
             compared,
             example,
@@ -53,7 +58,7 @@ impl fmt::Display for Mismatch {
         if *compared > 1 {
             write!(
                 f,
-                "{differing} of {compared} compared HPAs differ from their newest samples. For example, "
+                "{differing} of {compared} compared {kinds} differ from their newest samples. For example, "
             )?;
         }
         f.write_str(example)
@@ -72,10 +77,9 @@ pub async fn compare_with_cluster(
         .iter()
         .filter(|one| one.has_autoscaler() && one.hpa["apiVersion"] != TWIN)
         .collect();
-    let stride = hpas.len().div_ceil(COMPARED_MAX).max(1);
-    let chosen: Vec<_> = hpas.into_iter().step_by(stride).collect();
+    let chosen = some_of(hpas);
     if chosen.is_empty() {
-        return Ok(None);
+        return compare_pods(client, labels, cluster, subjects).await;
     }
 
     let matchers = matchers(labels, &chosen);
@@ -106,7 +110,8 @@ pub async fn compare_with_cluster(
 
         match samples.difference_if_pods_differ(&hpa) {
             Some(difference)
-                if pods::are_others(client, &place, cluster, subject, &samples).await =>
+                if pods::are_others(client, &place, cluster, subject, &samples).await
+                    == Some(true) =>
             {
                 Some(Agreement::Differs(difference))
             }
@@ -115,16 +120,67 @@ pub async fn compare_with_cluster(
     };
     let agreements = join_all(chosen.into_iter().map(compare)).await;
 
+    Ok(mismatch(agreements, "HPAs"))
+}
+
+/// The same for Deployments without an autoscaler, whose pods have random names.
+async fn compare_pods(
+    client: &Prometheus,
+    labels: &[(String, String)],
+    cluster: &Cluster,
+    subjects: &[Subject],
+) -> Result<Option<Mismatch>, BacktestError> {
+    let fixed = subjects
+        .iter()
+        .filter(|one| !one.has_autoscaler() && one.target().0 == "deployment");
+    let chosen = some_of(fixed.collect());
+    let Some(first) = chosen.first() else {
+        return Ok(None);
+    };
+
+    let now_ms = server_time(cluster).0;
+    let matchers = Place::new(labels, &[]).with(&[("deployment", first.target().1)]);
+    let query = format!("{DEPLOYMENT_WANTED}{{{matchers}}}");
+    let objects = unless_refused(client.instant(&query, Some(now_ms / 1000)).await)?;
+    let place = Place::new(labels, &objects.unwrap_or_default());
+
+    // The newest samples may still be on their way to the store.
+    let samples = NewestSamples {
+        at_ms: now_ms - LOOKBACK * 1000,
+        ..NewestSamples::default()
+    };
+    let compare = async |subject: &Subject| {
+        let name = format!("{}/{}", subject.namespace(), subject.target().1);
+        Some(
+            if pods::are_others(client, &place, cluster, subject, &samples).await? {
+                Agreement::Differs(Difference {
+                    is_certain: true,
+                    text: format!("{name} has other pods in the cluster than in Prometheus"),
+                })
+            } else {
+                Agreement::Same
+            },
+        )
+    };
     Ok(mismatch(
-        &agreements.into_iter().flatten().collect::<Vec<_>>(),
+        join_all(chosen.into_iter().map(compare)).await,
+        "Deployments",
     ))
 }
 
-fn mismatch(all: &[Agreement]) -> Option<Mismatch> {
+/// At most [`COMPARED_MAX`], from all parts of the list.
+fn some_of(subjects: Vec<&Subject>) -> Vec<&Subject> {
+    let stride = subjects.len().div_ceil(COMPARED_MAX).max(1);
+    subjects.into_iter().step_by(stride).collect()
+}
+
+fn mismatch(agreements: Vec<Option<Agreement>>, kinds: &'static str) -> Option<Mismatch> {
+    let all: Vec<_> = agreements.into_iter().flatten().collect();
     let differences: Vec<_> = all.iter().filter_map(Agreement::difference).collect();
     let example = differences.iter().min_by_key(|one| !one.is_certain)?;
 
-    is_other_cluster(all).then(|| Mismatch {
+    is_other_cluster(&all).then(|| Mismatch {
+        kinds,
         differing: differences.len(),
         compared: all.len(),
         example: harmless(&example.text),

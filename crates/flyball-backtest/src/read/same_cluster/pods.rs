@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use flyball_api::selector::LabelSelector;
 use flyball_api::{object, time};
 use flyball_client::path::{collection, segment, with_query};
-use flyball_client::prometheus::Prometheus;
+use flyball_client::prometheus::{Prometheus, Series};
 use flyball_cluster::client::Cluster;
 use serde::Deserialize as _;
 use serde_json::Value;
@@ -17,15 +17,14 @@ use crate::read::query::{PHASE, quoted};
 use crate::read::samples::label;
 use crate::subject::Subject;
 
-/// Whether the store lists pods of the workload at the time of its samples, but none of those that ran then. False if either
-/// can't be read.
+/// Whether the store lists none of the workload's pods that ran at the time of its samples; `None` if either has no pods, or can't be read.
 pub(super) async fn are_others(
     client: &Prometheus,
     place: &Place,
     cluster: &Cluster,
     subject: &Subject,
     samples: &NewestSamples,
-) -> bool {
+) -> Option<bool> {
     let (kind, name) = subject.target();
     let pod = place.label("pod");
     let query = format!(
@@ -37,16 +36,12 @@ pub(super) async fn are_others(
     let stored = client.instant(&query, Some(samples.at_ms / 1000)).await;
     let stored = stored.unwrap_or_default();
     if stored.is_empty() {
-        return false;
+        return None;
     }
 
-    let live = running_since(cluster, subject, samples).await;
-    live.is_some_and(|live| {
-        !live.is_empty()
-            && !stored
-                .iter()
-                .any(|one| live.contains(label(&one.labels, &pod)))
-    })
+    let live = running_since(cluster, subject, samples).await?;
+    let is_known = |one: &Series| live.contains(label(&one.labels, &pod));
+    (!live.is_empty()).then(|| !stored.iter().any(is_known))
 }
 
 /// The names of the pods that have run since before the samples.
