@@ -62,7 +62,7 @@ impl<'c> SampleReader<'c> {
             let with_window = start + step - need.window().max(step)..until;
             let keep = |samples: &[Point]| need.points(samples, &time);
 
-            let send = || self.client.chunks(selector, with_window.clone(), keep);
+            let send = || self.client.chunks(selector, with_window.clone(), &keep);
             if let Ok(answers) = self
                 .replicas
                 .ask(send, |it| is_whole(it, &time, need))

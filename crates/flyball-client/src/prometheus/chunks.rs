@@ -33,6 +33,9 @@ const SERIES_SAMPLES_MAX: usize = 4_000_000;
 const SERIES_MAX: usize = 500_000;
 const POINTS_MAX: usize = 20_000_000;
 
+/// Makes the points of a series from all of its samples.
+pub type Keep<'k> = &'k (dyn Fn(&[(f64, f64)]) -> Vec<(f64, f64)> + Sync);
+
 /// Why there are no chunks. The query API is asked instead, and has the better messages.
 #[derive(Clone, Copy, Debug, Error, PartialEq, Eq)]
 pub enum ChunkError {
@@ -78,7 +81,7 @@ impl Prometheus {
         &self,
         selector: &str,
         time: Range<i64>,
-        keep: impl FnMut(&[(f64, f64)]) -> Vec<(f64, f64)>,
+        keep: Keep<'_>,
     ) -> Result<Vec<Series>, ChunkError> {
         if self.lacks_chunks.load(Ordering::Relaxed) {
             return Err(ChunkError::Refused);
@@ -102,7 +105,7 @@ impl Prometheus {
     async fn stream(
         &self,
         body: Vec<u8>,
-        mut reader: ChunkReader<impl FnMut(&[(f64, f64)]) -> Vec<(f64, f64)>>,
+        mut reader: ChunkReader<'_>,
     ) -> Result<Vec<Series>, ChunkError> {
         let mut request = Request::post(format!("{}/api/v1/read", self.prefix))
             .header(header::CONTENT_TYPE, "application/x-protobuf")
@@ -140,9 +143,9 @@ fn accepted(response: Response<Body>) -> Result<Body, ChunkError> {
 }
 
 /// Reads the frames of an answer while they arrive. Only one series at a time has all of its samples in memory.
-pub struct ChunkReader<K> {
+pub struct ChunkReader<'k> {
     time_ms: Range<i64>,
-    keep: K,
+    keep: Keep<'k>,
     /// The beginning of the next frame.
     rest: Vec<u8>,
     /// The series that is arriving. It can have several frames.
@@ -151,9 +154,9 @@ pub struct ChunkReader<K> {
     points: usize,
 }
 
-impl<K: FnMut(&[(f64, f64)]) -> Vec<(f64, f64)>> ChunkReader<K> {
+impl<'k> ChunkReader<'k> {
     /// The arguments are those of [`Prometheus::chunks`].
-    pub fn new(time: Range<i64>, keep: K) -> Self {
+    pub fn new(time: Range<i64>, keep: Keep<'k>) -> Self {
         Self {
             time_ms: request::millis(&time),
             keep,

@@ -4,6 +4,7 @@ mod access;
 mod backlog;
 mod live;
 mod pods;
+mod reading;
 mod repository;
 mod requests;
 mod same_change;
@@ -13,6 +14,7 @@ mod services;
 mod sizes;
 mod timeline;
 mod verdict;
+mod written;
 
 use std::fs;
 
@@ -34,7 +36,8 @@ const FITTING: [&str; 7] = [
 ];
 
 fn row<'r>(report: &'r Value, name: &str) -> &'r Value {
-    let mut rows = report["autoscalers"].as_array().unwrap().iter();
+    let lists = ["autoscalers", "workloads"].map(|list| report[list].as_array().unwrap());
+    let mut rows = lists.into_iter().flatten();
     rows.find(|row| row["name"] == name).unwrap()
 }
 

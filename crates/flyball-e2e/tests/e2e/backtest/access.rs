@@ -95,7 +95,9 @@ fn a_partial_answer_gives_no_advice_and_fails_the_command() {
     let prometheus = Prometheus::with_history(&[]);
     let front = prometheus.front(|request| {
         let answer = request.pass_on("");
-        let (_, body) = answer.split_once("\r\n\r\n{").unwrap();
+        let Some((_, body)) = answer.split_once("\r\n\r\n{") else {
+            return answer;
+        };
         let is_hit = request.path.contains("query=container_cpu");
         let warning = if is_hit {
             r#""warnings":["store is down"],"#
@@ -131,9 +133,13 @@ fn an_interrupted_run_only_keeps_its_finished_autoscalers_for_the_same_data() {
         let mut has_failed = false;
         let front = prometheus.front(move |request| {
             let is_about = |name| request.path.contains(&format!("%22{name}%22"));
-            let is_fingerprint = request.path.contains("max_over_time%28container_cpu");
+            let is_fingerprint = request.path.contains("max_over_time");
 
-            if is_fingerprint && has_failed && has_other_data {
+            if is_fingerprint
+                && request.path.contains("container_cpu")
+                && has_failed
+                && has_other_data
+            {
                 response(
                     "200 OK",
                     r#"{"status": "success", "data": {"resultType": "matrix", "result": []}}"#,

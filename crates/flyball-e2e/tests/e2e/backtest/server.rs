@@ -1,7 +1,7 @@
 //! A real Prometheus with the past of `conformance/backtest/cases.json`, and a server in front of it that a test controls.
 
 use std::fs;
-use std::io::{BufRead as _, BufReader, Write as _};
+use std::io::{BufRead as _, BufReader, Read as _, Write as _};
 use std::net::TcpListener;
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -131,27 +131,91 @@ impl Prometheus {
     }
 
     /// Starts a server that gives each request to `answer`, and returns its address.
-    pub(super) fn front(
+    pub(super) fn front<A: AsRef<[u8]>>(
         &self,
-        mut answer: impl FnMut(&Request) -> String + Send + 'static,
+        mut answer: impl FnMut(&Request) -> A + Send + 'static,
     ) -> String {
         let listener = TcpListener::bind("127.0.0.1:0").unwrap();
         let address = listener.local_addr().unwrap();
         let behind = self.address.clone();
         std::thread::spawn(move || {
             for mut stream in listener.incoming().flatten() {
-                let lines = BufReader::new(&stream).lines().map_while(Result::ok);
+                let mut reader = BufReader::new(&stream);
+                let lines = reader.by_ref().lines().map_while(Result::ok);
                 let head: Vec<_> = lines.take_while(|line| !line.is_empty()).collect();
                 let Some(path) = head.first().and_then(|line| line.split(' ').nth(1)) else {
                     continue;
                 };
-                let path = path.to_owned();
-                let behind = behind.clone();
-                let _ = stream.write_all(answer(&Request { path, head, behind }).as_bytes());
+
+                let length = head
+                    .iter()
+                    .find_map(|line| line.strip_prefix("content-length: ")?.parse().ok());
+                let mut body = Vec::new();
+                let _ = reader.take(length.unwrap_or(0)).read_to_end(&mut body);
+
+                let request = Request {
+                    path: path.to_owned(),
+                    head,
+                    body,
+                    behind: behind.clone(),
+                };
+                let _ = stream.write_all(answer(&request).as_ref());
             }
         });
         format!("http://{address}")
     }
+}
+
+/// An empty VictoriaMetrics.
+pub(super) struct VictoriaMetrics {
+    _process: Process,
+    pub(super) address: String,
+}
+
+impl VictoriaMetrics {
+    /// It runs in the folder of a test.
+    pub(super) fn start(test: &Prometheus) -> Self {
+        // It does not log the port that it gets for 0.
+        let address = TcpListener::bind("127.0.0.1:0")
+            .unwrap()
+            .local_addr()
+            .unwrap()
+            .to_string();
+        let mut command = tool("victoria-metrics");
+        command.current_dir(&test.folder).args([
+            "-storageDataPath=victoria",
+            "-retentionPeriod=100y",
+            &format!("-httpListenAddr={address}"),
+        ]);
+
+        let process = Process::start(&mut command, &test.path("victoria-log"));
+        until(SOON, || curl(&address, "/health", &[]));
+        Self {
+            _process: process,
+            address,
+        }
+    }
+
+    /// Waits until queries find so many samples, apart from staleness markers.
+    pub(super) fn wait_for(&self, samples: usize) {
+        let all_values = ["--data", "format=__value__&match[]={__name__!=''}"];
+        until(SOON, || {
+            curl(&self.address, "/internal/force_flush", &[])?;
+            let values = curl(&self.address, "/api/v1/export/csv", &all_values)?;
+            let found = values.lines().filter(|it| *it != "NaN").count();
+            (found == samples)
+                .then_some(())
+                .ok_or_else(|| format!("{found} of {samples} samples"))
+        });
+    }
+}
+
+/// The body of a successful response, or the error.
+pub(super) fn curl(address: &str, path: &str, flags: &[&str]) -> Result<String, String> {
+    let mut command = Command::new("curl");
+    command.args(["-sSf", "--noproxy", "*"]).args(flags);
+    let (code, out, error) = run(command.arg(format!("http://{address}{path}")));
+    (code == Some(0)).then_some(out).ok_or(error)
 }
 
 /// A request to the server in front.
@@ -159,11 +223,13 @@ pub(super) struct Request {
     pub(super) path: String,
     /// Its lines, with the names of headers in lower case.
     pub(super) head: Vec<String>,
-    behind: String,
+    pub(super) body: Vec<u8>,
+    /// The address of Prometheus.
+    pub(super) behind: String,
 }
 
 impl Request {
-    /// The response of Prometheus to the path after `prefix`.
+    /// The response of Prometheus to a GET of the path after `prefix`. So it refuses remote read.
     pub(super) fn pass_on(&self, prefix: &str) -> String {
         let path = self.path.strip_prefix(prefix);
         path.map_or_else(

@@ -1,65 +1,20 @@
 //! Servers other than Prometheus: a real VictoriaMetrics, and the documented responses of Google's and Amazon's services.
 
-use std::net::TcpListener;
-use std::process::Command;
-
-use flyball_e2e::deadline::until;
-use flyball_e2e::process::{Process, run};
 use serde_json::json;
 
-use super::server::{Prometheus, SOON, history, response};
+use super::server::{Prometheus, VictoriaMetrics, curl, history, response};
 use super::{FITTING, assert_fits, number, row};
-use crate::tools::monitoring::tool;
 
 #[test]
 fn victoria_metrics_gives_the_answers_of_prometheus() {
     let prometheus = Prometheus::with_history(&[]);
-    // It does not log the port that it gets for 0.
-    let address = TcpListener::bind("127.0.0.1:0")
-        .unwrap()
-        .local_addr()
-        .unwrap();
-    let mut command = tool("victoria-metrics");
-    command.current_dir(&prometheus.folder).args([
-        "-storageDataPath=victoria",
-        "-retentionPeriod=100y",
-        &format!("-httpListenAddr={address}"),
-    ]);
-    let _server = Process::start(&mut command, &prometheus.path("victoria-log"));
-    let curl = |path: &str, more: &[&str]| {
-        let mut command = Command::new("curl");
-        command
-            .current_dir(history())
-            .args(["-sSf", "--noproxy", "*"]);
-        let (code, out, error) = run(command.args(more).arg(format!("http://{address}{path}")));
-        (code == Some(0)).then_some(out).ok_or(error)
-    };
-    until(SOON, || curl("/health", &[]));
-    curl(
-        "/api/v1/import/prometheus",
-        &["-XPOST", "-T", "samples.txt"],
-    )
-    .unwrap();
+    let victoria = VictoriaMetrics::start(&prometheus);
+    let address = &victoria.address;
 
-    let file = std::fs::read_to_string(history().join("samples.txt")).unwrap();
-    let samples = file.lines().count() - 1;
-    let added = format!("vm_rows_added_to_storage_total {samples}\n");
-    until(SOON, || {
-        curl("/metrics", &[])?
-            .contains(&added)
-            .then_some(())
-            .ok_or_else(|| added.clone())
-    });
-    curl("/internal/force_flush", &[]).unwrap();
-
-    // That request doesn't wait for samples that a periodic flush has already taken.
-    let all_values = ["--data", "format=__value__&match[]={__name__!=''}"];
-    until(SOON, || {
-        let found = curl("/api/v1/export/csv", &all_values)?.lines().count();
-        (found == samples)
-            .then_some(())
-            .ok_or_else(|| format!("{found} of {samples} samples"))
-    });
+    let file = history().join("samples.txt");
+    let upload = ["-XPOST", "-T", file.to_str().unwrap()];
+    curl(address, "/api/v1/import/prometheus", &upload).unwrap();
+    victoria.wait_for(std::fs::read_to_string(file).unwrap().lines().count() - 1);
 
     let expected = prometheus.report("");
     let report = prometheus.report(&format!("--prometheus http://{address}"));
