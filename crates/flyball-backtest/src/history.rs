@@ -12,13 +12,13 @@ use flyball_manifest::scaled_workload::container::WorkloadContainer;
 
 use crate::metric::{Metric, MetricType};
 use crate::past::Past;
+use crate::past_change::has_change;
 use crate::queue::jobs::Jobs;
 use crate::queue::{Queue, QueueMetrics};
 use crate::read::inventory::Inventory;
 use crate::read::jobs::Scope;
 use crate::read::query::{CpuRate, DEPLOYMENT_WANTED, DESIRED, STATEFUL_SET_WANTED};
 use crate::read::range::{Column, Grid};
-use crate::read::sizing::SizingRecord;
 use crate::read::{self, Reader, Unread};
 use crate::record::with_past;
 use crate::subject::{self, Subject};
@@ -40,7 +40,7 @@ pub(crate) struct Recorded {
     pub subject: Arc<Subject>,
     pub workload: ScaledWorkload,
     pub proposed_workload: Option<ScaledWorkload>,
-    /// The error of a query for the sizes.
+    /// The error of the first query that has failed, if the replay can do without it.
     pub failed_query: Option<String>,
     samples: Samples,
     latest: RecordedPast,
@@ -111,6 +111,7 @@ impl Recorded {
         }
 
         let mut smoothed = self.samples.past(&self.subject, options, cpu_rate);
+        smoothed.past.troubles = self.latest.past.troubles.clone();
         smoothed.record = self.record(&smoothed.past, cpu_rate);
         Cow::Owned(smoothed)
     }
@@ -232,19 +233,25 @@ impl HistoryReader {
         }
 
         let samples = Samples { record, finished };
-        let latest = samples.past(subject, &self.options, CpuRate::Latest);
+        let mut latest = samples.past(subject, &self.options, CpuRate::Latest);
+        let mut failed_query = None;
+        if has_change(&latest.past) {
+            latest.past.troubles = reader.troubles(&usage, &mut failed_query).await?;
+        }
+
         let pod = &latest.past.pod;
         let (workload, proposed_workload) =
             subject.scaled_workloads(&live, self.options.source, pod);
 
         let main = workload.main().map(WorkloadContainer::name);
         let declared: Vec<_> = pod.containers().map(|it| it.name.as_str()).collect();
-        let SizingRecord {
-            mut record,
-            failed_query,
-        } = match main.filter(|_| self.options.load_factor.is_none()) {
-            Some(main) => reader.sizing(usage, main, &declared).await?,
-            None => SizingRecord::default(),
+        let mut record = match main.filter(|_| self.options.load_factor.is_none()) {
+            Some(main) => {
+                reader
+                    .sizing(usage, main, &declared, &mut failed_query)
+                    .await?
+            }
+            None => Record::default(),
         };
 
         // The load of a container's metric is only that of this container.

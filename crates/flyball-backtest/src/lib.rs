@@ -3,7 +3,7 @@
 //!
 //! ```text
 //! objects ──► Subject ──► read ──► Past ──► fit ──► judge ──► Row ──► output
-//!                         queries  steps    replay  search
+//!                         samples  steps    replay  search
 //! ```
 //!
 //! The length of a queue depends on the pods, so `queue` finds the jobs behind it, and the replay simulates those.
@@ -14,6 +14,7 @@
 //! Where to change what. Paths of other crates begin with their name, and commands follow `cargo xtask`.
 //!
 //! - Which series and clusters a store has: `read/inventory.rs`, `read/clusters.rs`. Then add a row to `conformance/backtest/stacks.py`.
+//! - What harm a past change has done: `past_change/cuts.rs`, from the series of `read/troubles.rs`. Then run `test backtest`.
 //! - Whether a store has the right cluster: `read/same_cluster/verdict.rs`. Then run `test backtest`.
 //! - A fact about the pods in a timeline: its query in `read/topics/table.rs`, its words in `explain/report/past/observation.rs`; a symptom
 //!   in `explain/report/past/concern.rs`. Then run `test backtest`.

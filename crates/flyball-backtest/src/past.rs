@@ -8,6 +8,7 @@ use flyball_sim::run::Replay;
 use crate::metric::{Metric, MetricType};
 use crate::pod::Amount;
 use crate::read::range::{Column, Grid};
+use crate::read::troubles::Troubles;
 use crate::read::{Load, NEW_POD, Record, is_empty};
 
 /// A value that is missing for at most so many seconds is taken to be the previous one. Prometheus looks back as far.
@@ -50,6 +51,8 @@ pub(crate) struct Past {
     pub throttling: Throttling,
     /// The seconds that pods took to become ready.
     pub startups: Vec<f64>,
+    /// They are only read if the settings have changed.
+    pub troubles: Troubles,
 }
 
 /// Whether limits have cut off the load.
@@ -161,6 +164,7 @@ impl Past {
                 .as_ref()
                 .map_or(Throttling::Rare, throttling),
             startups: record.startups,
+            troubles: Troubles::default(),
             places,
         }
     }

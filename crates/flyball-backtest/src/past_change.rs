@@ -1,11 +1,14 @@
 //! What a change of the settings during the record has done. The load differs from week to week, so the record before and after says
-//! little: the old settings are replayed on the load that came after.
+//! little: the old settings are replayed on the load that came after. `cuts.rs` finds the harm that needs no replay.
+
+pub(crate) mod cuts;
+pub(crate) mod values;
 
 use std::ops::Range;
 
 use flyball_advice::case::backlog::FixedBacklog;
-use flyball_api::pod::admitted::AdmittedPod;
 use flyball_api::time;
+use flyball_manifest::scaled_workload::container::WorkloadContainer;
 use flyball_scenario::output::text::amount;
 use flyball_sim::figures::capacity::{Capacity, Line, without_queues};
 use flyball_sim::figures::cost::PodSize;
@@ -13,6 +16,8 @@ use flyball_sim::run::Replay;
 use flyball_text::screen::duration::duration_in_words;
 use serde::{Deserialize, Serialize};
 
+use self::cuts::{Cuts, Harm, seconds_above};
+use self::values::{ChangedValue, Resource, changed_values, pod_at};
 use crate::Row;
 use crate::cost::{Cost, Reserved};
 use crate::fit::Comparison;
@@ -37,21 +42,21 @@ const MORE_COST: f64 = 0.1;
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub(crate) struct PastChange {
     pub at: String,
+    /// The same in Unix seconds.
+    pub at_seconds: i64,
     pub values: Vec<ChangedValue>,
     pub recorded_before: Period,
     pub recorded_after: Period,
     /// The load since the change with the old settings, and with the new ones. `None` if a replay can't show that.
     pub with_old_settings: Option<Period>,
     pub with_new_settings: Option<Period>,
-    /// Such as `70% more cost`.
+    /// All `harms` in words, such as `70% more cost`.
     pub harm: Option<String>,
-}
-
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub(crate) struct ChangedValue {
-    pub name: String,
-    pub from: String,
-    pub to: String,
+    pub harms: Vec<Harm>,
+    /// The troubles that would be harm after these cuts, but that the record doesn't show, such as `evictions`.
+    pub not_checked: Vec<String>,
+    /// The restarts of containers since the change that were no OOM kills; `None` if they are not recorded.
+    pub other_restarts: Option<usize>,
 }
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -101,24 +106,57 @@ impl Judge<'_> {
             return None;
         }
 
-        let at = time::print(past.time(before.end) * 1000);
-        let before = self.part(before, old)?;
-        let undone = self.part(after.clone(), old)?;
-        let after = self.part(after, new)?;
+        let time = |steps: &Range<usize>| {
+            past.time(steps.start)..past.time(steps.end - 1) + past.grid.step
+        };
+        let at_seconds = past.time(before.end);
+        let cuts = Cuts {
+            values: &values,
+            record: self.record,
+            troubles: &past.troubles,
+            // A cut only shows once the last old pod is gone, and the new pods may have had troubles before that.
+            before: past.time(before.start)..at_seconds - ROLLOUT,
+            after: at_seconds..time(&after).end,
+        };
 
-        // Other requests of memory don't change how fast a queue empties.
-        let changes_load = after.has_backlog && values.iter().any(|it| !it.name.contains("memory"));
-        let is_known = (before.fits || after.fits) && !changes_load;
+        let before = self.part(before.clone(), old, &time(&before))?;
+        let undone = self.part(after.clone(), old, &time(&after))?;
+        let after = self.part(after.clone(), new, &time(&after))?;
+
+        // Other amounts of memory don't change how fast a queue empties.
+        let changes_cpu = values.iter().any(|it| it.resource() == Resource::Cpu);
+        let is_known = (before.fits || after.fits) && !(after.has_backlog && changes_cpu);
         let with_new = if after.fits {
             after.replayed
         } else {
             after.recorded.clone()
         };
 
+        // Without an autoscaler, more cost is what was asked for, and each container's own usage shows overload.
+        let is_replayed = self.subject.has_autoscaler();
+        let main = self.workload.main().map(WorkloadContainer::name);
+        let mut found = cuts.findings(main.filter(|_| is_replayed));
+        if is_replayed && is_known {
+            let resource = if changes_cpu {
+                Resource::Cpu
+            } else {
+                Resource::Memory
+            };
+            let harm = harm(&undone.replayed, &with_new, resource);
+            found
+                .harms
+                .extend(harm.filter(|it| it.resource.is_some() || !cuts.has_needed_raise()));
+        }
+
+        let texts: Vec<_> = found.harms.iter().map(|it| it.text.as_str()).collect();
         Some(PastChange {
-            at,
+            at: time::print(at_seconds * 1000),
+            at_seconds,
+            harm: (!texts.is_empty()).then(|| texts.join(", ")),
+            harms: found.harms,
+            not_checked: found.not_checked,
+            other_restarts: cuts.other_restarts(),
             values,
-            harm: harm(&undone.replayed, &with_new).filter(|_| is_known),
             recorded_before: before.recorded,
             recorded_after: after.recorded,
             with_old_settings: is_known.then_some(undone.replayed),
@@ -126,9 +164,48 @@ impl Judge<'_> {
         })
     }
 
-    /// The load of some steps, with the settings and the pods of the step `settings`.
-    fn part(&self, steps: Range<usize>, settings: usize) -> Option<Part> {
+    /// The load of some steps, which have this `time`, with the settings and the pods of the step `settings`.
+    fn part(&self, steps: Range<usize>, settings: usize, time: &Range<i64>) -> Option<Part> {
         let past = &part_of(self.past, steps, settings);
+        if self.subject.has_autoscaler() {
+            return self.replayed_part(past);
+        }
+
+        let above = self
+            .record
+            .containers
+            .iter()
+            .filter_map(|(name, container)| {
+                seconds_above(container, Amount::CpuRequest.of(&past.pod, name)?, time)
+            });
+        let period = self.period(past, &past.desired, above.max(), "above the request");
+        Some(Part {
+            recorded: period.clone(),
+            replayed: period,
+            fits: true,
+            has_backlog: false,
+        })
+    }
+
+    /// A `part` of the past with so many pods at each step.
+    fn period(
+        &self,
+        part: &Past,
+        sizes: &[f64],
+        overload_seconds: Option<i64>,
+        overload: &str,
+    ) -> Period {
+        let pods = sizes.iter().sum::<f64>() / sizes.len() as f64;
+        let hours = f64::from(self.past.second(self.past.places.len())) / 3600.0;
+        Period {
+            seconds: part.second(sizes.len()).into(),
+            reserved: self.reserved(pods * hours, PodSize::of(&part.pod)),
+            overload_seconds,
+            overload: overload.to_owned(),
+        }
+    }
+
+    fn replayed_part(&self, past: &Past) -> Option<Part> {
         let judge = Judge {
             past,
             jobs: Ok(None),
@@ -142,16 +219,8 @@ impl Judge<'_> {
         let sizes = &past.replicas(&replay);
 
         let line = usage.line.as_ref();
-        let period = |sizes: &[f64], overload_seconds| {
-            let pods = sizes.iter().sum::<f64>() / sizes.len() as f64;
-            let hours = f64::from(self.past.second(self.past.places.len())) / 3600.0;
-            Period {
-                seconds: past.second(sizes.len()).into(),
-                reserved: self.reserved(pods * hours, PodSize::of(&past.pod)),
-                overload_seconds,
-                overload: line.map_or("overloaded", |it| it.basis.words()).to_owned(),
-            }
-        };
+        let overload = line.map_or("overloaded", |it| it.basis.words());
+        let period = |sizes, seconds| self.period(past, sizes, seconds, overload);
 
         Some(Part {
             recorded: period(
@@ -163,6 +232,11 @@ impl Judge<'_> {
             has_backlog: FixedBacklog::of(&world, 0).is_some(),
         })
     }
+}
+
+/// Whether the record has a change that is judged.
+pub(crate) fn has_change(past: &Past) -> bool {
+    last_change(past).is_some()
 }
 
 /// The steps before the last change, from the one before that, and the steps after it.
@@ -185,11 +259,6 @@ fn last_change(past: &Past) -> Option<[Range<usize>; 2]> {
 
     let is_long = after.len() >= past.grid.steps(AFTER_MIN);
     (is_long && changes.len() <= CHANGES_MAX).then(|| [start.unwrap_or(0)..last[0], after])
-}
-
-fn pod_at(past: &Past, step: usize) -> &AdmittedPod {
-    let pod = past.pods.iter().rfind(|(from, _)| *from <= step);
-    pod.map_or(&past.pod, |(_, pod)| pod)
 }
 
 fn part_of(past: &Past, steps: Range<usize>, settings: usize) -> Past {
@@ -227,62 +296,33 @@ fn recorded_overload(past: &Past, line: &Line) -> Option<i64> {
     Some(above.count() as i64 * past.grid.step)
 }
 
-/// What differs between two steps.
-fn changed_values(past: &Past, metrics: &[Metric], steps: [usize; 2]) -> Vec<ChangedValue> {
-    let mut all = Vec::new();
-    let mut add = |name: String, [from, to]: [String; 2]| {
-        all.extend((from != to).then_some(ChangedValue { name, from, to }));
-    };
-
-    let targets = metrics.iter().map(|it| format!("{} target", it.name));
-    let names = ["minReplicas", "maxReplicas"].map(str::to_owned);
-    for (name, column) in names.into_iter().chain(targets).zip(&past.settings) {
-        add(name, steps.map(|step| column[step].to_string()));
-    }
-
-    let pods = steps.map(|step| pod_at(past, step));
-    for container in pods[1].containers().map(|it| &it.name) {
-        let has_others = pods[1].containers().count() > 1;
-        let of = if has_others {
-            format!(" of {container}")
-        } else {
-            String::new()
-        };
-
-        for (which, name, unit, size) in [
-            (Amount::CpuRequest, "CPU request", "m", 0.001),
-            (Amount::CpuLimit, "CPU limit", "m", 0.001),
-            (Amount::MemoryRequest, "memory request", "Mi", 1_048_576.0),
-        ] {
-            let words = |pod| match which.of(pod, container) {
-                Some(amount) => format!("{:.0}{unit}", amount / size),
-                None => "none".to_owned(),
-            };
-            add(format!("{name}{of}"), pods.map(words));
-        }
-    }
-    all
+/// The seconds of overload that a change may add in so many seconds.
+fn allowed_overload(seconds: i64) -> i64 {
+    MORE_OVERLOAD
+        .1
+        .max((MORE_OVERLOAD.0 * seconds as f64) as i64)
 }
 
-/// What is worse with the `new` settings than with the `old` ones, on the same load.
-fn harm(old: &Period, new: &Period) -> Option<String> {
+/// What is worse with the `new` settings than with the `old` ones, on the same load. Overload is a lack of this `resource`.
+fn harm(old: &Period, new: &Period, resource: Resource) -> Option<Harm> {
     let longer = new.overload_seconds.zip(old.overload_seconds);
     let longer = longer.map_or(0, |(new, old)| new - old);
-    let allowed = MORE_OVERLOAD
-        .1
-        .max((MORE_OVERLOAD.0 * new.seconds as f64) as i64);
+    let allowed = allowed_overload(new.seconds);
     let more_cost = more_cost(old, new);
 
-    if longer > allowed {
-        Some(format!(
-            "{} longer {}",
-            duration_in_words(longer),
-            new.overload
-        ))
+    let (resource, text) = if longer > allowed {
+        let time = duration_in_words(longer);
+        (Some(resource), format!("{time} longer {}", new.overload))
+    } else if more_cost > MORE_COST && longer >= -allowed {
+        (None, format!("{:.0}% more cost", 100.0 * more_cost))
     } else {
-        (more_cost > MORE_COST && longer >= -allowed)
-            .then(|| format!("{:.0}% more cost", 100.0 * more_cost))
-    }
+        return None;
+    };
+    Some(Harm {
+        resource,
+        container: None,
+        text,
+    })
 }
 
 /// Negative for a saving. Of pods without requests, only the number counts.
@@ -337,8 +377,19 @@ impl PastChange {
             }
         };
 
+        let restarts = match self.other_restarts {
+            None | Some(0) => String::new(),
+            Some(count) => {
+                format!(" Restarts of containers since then, apart from OOM kills: {count}.")
+            }
+        };
+        let unknown = match &*self.not_checked.join(" or ") {
+            "" => String::new(),
+            troubles => format!(" Prometheus doesn't show whether there were {troubles}."),
+        };
+
         format!(
-            "Changed at {}: {}. The {} before had {}. The {} since had {}. {effect}",
+            "Changed at {}: {}. The {} before had {}. The {} since had {}. {effect}{restarts}{unknown}",
             self.at,
             values.collect::<Vec<_>>().join(", "),
             duration_in_words(self.recorded_before.seconds),
@@ -413,7 +464,7 @@ impl PastChanges {
         let mut total = Vec::new();
         if self.autoscalers > 0 {
             total.push(format!(
-                "Changes during the record, for {} of {} autoscalers, have {verb} {:.0}% of the cost, \
+                "Changes during the record, for {} of {} workloads, have {verb} {:.0}% of the cost, \
                  compared with the old settings on the same load.",
                 self.autoscalers,
                 rows.len(),
@@ -481,7 +532,8 @@ mod tests {
             (week(1.7, 16), Some("70% more cost")),
             (week(1.7, 0), None),
         ] {
-            assert_eq!(harm(&week(1.0, 20), &new).as_deref(), expected);
+            let found = harm(&week(1.0, 20), &new, Resource::Cpu).map(|it| it.text);
+            assert_eq!(found.as_deref(), expected);
         }
     }
 }

@@ -1,9 +1,11 @@
 //! The requests and limits of a pod that Prometheus records, in cores and bytes.
 
 use flyball_api::pod::admitted::{AdmittedPod, ResourceBound};
+use serde::{Deserialize, Serialize};
 
 /// What a container asks for.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
 pub(crate) enum Amount {
     CpuRequest,
     CpuLimit,

@@ -24,7 +24,7 @@ mod replicas;
 pub mod same_cluster;
 mod samples;
 pub mod scrapes;
-pub(crate) mod sizing;
+mod sizing;
 mod starts;
 mod steps;
 mod topics;

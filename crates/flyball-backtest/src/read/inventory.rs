@@ -9,15 +9,15 @@ use super::place::Place;
 use super::probe::{AbsentSeries, Probe};
 use super::query::{
     CACHE, CONTAINER_READY, CONTAINER_STARTED, CPU, CREATED, LAST_TERMINATED, LIMITS, MAX, MEMORY,
-    MIN, POD_READY, PODS, READY, READY_TIME, REQUESTS, RESTARTS, RSS, SET_CREATED, STATUS, TARGET,
-    UPDATED,
+    MIN, POD_READY, POD_REASON, PODS, PROBES, READY, READY_TIME, REQUESTS, RESTARTS, RSS,
+    SET_CREATED, STATUS, TARGET, UPDATED,
 };
 use super::range::unless_refused;
 use super::replicas::Replicas;
 use crate::BacktestError;
 
 /// The series that some stacks drop, and on which a query or a message depends.
-const ASKED: [&str; 21] = [
+const ASKED: [&str; 23] = [
     MIN,
     MAX,
     TARGET,
@@ -39,6 +39,8 @@ const ASKED: [&str; 21] = [
     RESTARTS,
     RSS,
     CACHE,
+    POD_REASON,
+    PROBES,
 ];
 
 #[derive(Clone, Debug)]

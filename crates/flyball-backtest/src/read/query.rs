@@ -37,6 +37,8 @@ pub(crate) const POD_READY: &str = "kube_pod_status_ready";
 pub(crate) const CONTAINER_READY: &str = "kube_pod_container_status_ready";
 pub(crate) const CONTAINER_STARTED: &str = "kube_pod_container_state_started";
 pub(crate) const RESTARTS: &str = "kube_pod_container_status_restarts_total";
+pub(crate) const POD_REASON: &str = "kube_pod_status_reason";
+pub(crate) const PROBES: &str = "prober_probe_total";
 pub(crate) const PHASE: &str = "kube_pod_status_phase";
 pub(crate) const CPU: &str = "container_cpu_usage_seconds_total";
 pub(crate) const MEMORY: &str = "container_memory_working_set_bytes";
@@ -310,7 +312,16 @@ impl<'s> Queries<'s> {
         format!("{series}{{{place},pod=~{},{containers}}}", self.pod_names())
     }
 
-    /// The same for one container in some pods.
+    /// The selector for the kubelet's counters of failed probes.
+    pub(crate) fn failed_probes(&self) -> String {
+        let namespace = self.subject.namespace();
+        let place = self
+            .place
+            .with(&[("namespace", namespace), ("result", "failed")]);
+        format!("{PROBES}{{{place},pod=~{}}}", self.pod_names())
+    }
+
+    /// A selector for a series of cAdvisor, for one container in some pods.
     pub(crate) fn of_container_in(&self, series: &str, container: &str, pods: &[&str]) -> String {
         let namespace = self.subject.namespace();
         let place = self

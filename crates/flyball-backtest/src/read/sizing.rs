@@ -12,25 +12,16 @@ use super::cpu::CpuUsage;
 use super::need::{FIVE_MINUTES, HOUR, Need};
 use super::{Reader, Usage};
 
-/// What was read for the sizes.
-#[derive(Default)]
-pub(crate) struct SizingRecord {
-    pub record: Record,
-    /// The error of the first query that has failed.
-    pub failed_query: Option<String>,
-}
-
 impl Reader<'_> {
-    /// `declared` are the names of the containers that the pods are known to have, and `main` is one of them.
+    /// `declared` are the names of the containers that the pods are known to have, and `main` is one of them. `failed` gets the error of the
+    /// first query that fails.
     pub(crate) async fn sizing(
         &mut self,
         usage: Usage,
         main: &str,
         declared: &[&str],
-    ) -> Result<SizingRecord, QueryError> {
-        let mut failed_query = None;
-        let failed = &mut failed_query;
-
+        failed: &mut Option<String>,
+    ) -> Result<Record, QueryError> {
         let memory = input(self.memory().await, "memory usage", failed)?;
         let without_cache = match memory.read() {
             Some(memory) => input(self.peaks_without_cache(memory).await, "page cache", failed)?,
@@ -73,7 +64,7 @@ impl Reader<'_> {
             is_busiest: true,
         };
 
-        let record = Record {
+        Ok(Record {
             containers: names
                 .iter()
                 .map(|it| ((*it).to_owned(), container(it)))
@@ -85,10 +76,6 @@ impl Reader<'_> {
                 cpu => cpu.and_then(|it| it.share(main, self.grid)),
             },
             ..Record::default()
-        };
-        Ok(SizingRecord {
-            record,
-            failed_query,
         })
     }
 

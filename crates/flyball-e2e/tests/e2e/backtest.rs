@@ -2,6 +2,7 @@
 
 mod access;
 mod backlog;
+mod cuts;
 mod live;
 mod pods;
 mod reading;
