@@ -130,7 +130,6 @@ impl Model<'_> {
                 .into_iter()
                 .map(nano)
                 .collect();
-            let at = |second: i32| values[(second.max(0) / step) as usize];
 
             let series = match &metric.source {
                 MetricType::Cpu | MetricType::Memory => None,
@@ -144,7 +143,7 @@ impl Model<'_> {
                 (None, _) => loads.resources.get_mut(&metric.name),
             };
             if let Some(table) = table {
-                *table = Arc::new(Table::of(at, -BEFORE, end - 1));
+                *table = Arc::new(Table::of_steps(&values, step, -BEFORE));
             }
         }
 

@@ -13,7 +13,7 @@ use crate::Second;
 use crate::carry::Carried;
 use crate::input::{object_key, selector};
 use crate::keda::plan::is_sum;
-use crate::number::{float, integer};
+use crate::number::{count, float, integer};
 use crate::table::{Series, Table};
 use crate::world::{Autoscaler, Container, Workload};
 
@@ -218,6 +218,24 @@ impl<'w> Demand<'w> {
         if let (&[only], None, Left::Nothing) = (&*self.shared, self.each, &self.left) {
             return Cow::Borrowed(only.between(from, to));
         }
+        if let (&[only], Some(each), Left::Nothing) = (&*self.shared, self.each, &self.left) {
+            let pairs = only.between(from, to).iter().zip(each.between(from, to));
+            if count(pairs.len()) == to - from {
+                return pairs
+                    .map(|(shared, each)| shared + each * f64::from(ready))
+                    .collect();
+            }
+        }
+        if let ([], Some(each), Left::Nothing) = (&*self.shared, self.each, &self.left)
+            && count(each.between(from, to).len()) == to - from
+        {
+            return each
+                .between(from, to)
+                .iter()
+                .map(|each| each * f64::from(ready))
+                .collect();
+        }
+
         let left = |at| match (&self.left, carried) {
             (Left::Retried, Some(carried)) => carried.retried_at(at),
             (Left::Queues(names), Some(carried)) => {

@@ -305,9 +305,20 @@ impl<'a> Scraped<'a> {
             .cpu_limit
             .map_or(i64::MAX, |limit| limit.saturating_mul(MILLICORE));
         let mut sum = 0_i64;
+        // A recorded load stays the same for many seconds, and a division is slow.
+        let mut last = ((-1, 0), 0);
         for at in from..to {
-            let load = (total.at(at) + self.retried(at)).checked_mul(pod.load * MILLICORE)?;
-            sum = sum.checked_add((load / self.fleet.shares_at(at).max(1)).min(limit))?;
+            let shared @ (load, shares) = (
+                total.at(at) + self.retried(at),
+                self.fleet.shares_at(at).max(1),
+            );
+            if shared != last.0 {
+                last = (
+                    shared,
+                    (load.checked_mul(pod.load * MILLICORE)? / shares).min(limit),
+                );
+            }
+            sum = sum.checked_add(last.1)?;
         }
 
         let mean = sum / i64::from(to - from);
@@ -342,7 +353,7 @@ impl<'a> Scraped<'a> {
             let idle = Nano::from(idle) * MILLI;
             let each = each.map_or(0, |each| Nano::from(each.at(at)) * MILLI);
             let whole = total.unwrap_or(idle) + each;
-            (whole * Nano::from(container.part) / Nano::from(parts.max(1))).min(limit)
+            divided(whole * Nano::from(container.part), parts.max(1)).min(limit)
         });
 
         match unit {
@@ -368,7 +379,16 @@ impl<'a> Scraped<'a> {
     fn part(&self, pod: &Pod, total: Nano, at: Second) -> Option<Nano> {
         self.fleet.ready_since(pod, at)?;
         let shares = self.fleet.shares_at(at).max(1);
-        Some(total * Nano::from(pod.load) / Nano::from(shares))
+        Some(divided(total * Nano::from(pod.load), shares))
+    }
+}
+
+/// A division of 64 bits is many times faster.
+fn divided(amount: Nano, by: i64) -> Nano {
+    match i64::try_from(amount) {
+        _ if by == 1 => amount,
+        Ok(small) => (small / by).into(),
+        Err(_) => amount / Nano::from(by),
     }
 }
 
@@ -404,7 +424,7 @@ fn mean(scrape: &Scrape, at_ms: i64, since_ms: i64, of: impl Fn(Second) -> Nano)
     if let Some(seconds) = scrape.seconds(at_ms, since_ms) {
         let from = second_of(seconds.start);
         let to = second_of(seconds.end);
-        return (from..to).map(of).sum::<Nano>() / Nano::from(to - from);
+        return divided((from..to).map(of).sum(), (to - from).into());
     }
     let instants = scrape.instants(at_ms, since_ms);
     let sum: Nano = instants.iter().map(|at| of(second_of(*at))).sum();

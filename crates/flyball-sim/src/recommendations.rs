@@ -53,13 +53,17 @@ pub fn count_at_maximum(
         metric: 0,
     };
 
-    let mut all = vec![stays; number::index(world.end + 1)];
-    for (index, demand) in Demand::all(autoscaler, &world.workloads[autoscaler.target]) {
-        let is_within_target = demand.most(maximum.into()) <= demand.limit(maximum.into());
-        if is_within_target || !metrics.contains(&index) {
-            continue;
-        }
+    let mut demands = Demand::all(autoscaler, &world.workloads[autoscaler.target]);
+    demands.retain(|(index, demand)| {
+        metrics.contains(index) && demand.most(maximum.into()) > demand.limit(maximum.into())
+    });
+    if demands.is_empty() {
+        *seconds.entry(stays).or_default() += number::index(world.end + 1);
+        return;
+    }
 
+    let mut all = vec![stays; number::index(world.end + 1)];
+    for (index, demand) in demands {
         let metric = &autoscaler.policy.metrics[index];
         let loads = demand.between(None, maximum, 0, world.end + 1);
         for (highest, load) in all.iter_mut().zip(&*loads) {

@@ -90,6 +90,9 @@ pub struct Sync<'a, V> {
     pub voice: V,
 }
 
+/// The longest stabilization window that the API allows.
+const WINDOW_MAX: Second = 3600;
+
 /// Records nothing. Conditions and events are not made either.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Nobody;
@@ -127,10 +130,9 @@ pub fn results(world: &World) -> Vec<Figures> {
 
 /// Runs a world to its end, but skips the syncs that can't change anything. That leaves no results, because they need every sync.
 pub fn run_without_quiet_syncs<W: Watcher>(world: &World, watcher: &mut W) {
-    let mut run = Run::new(world, watcher);
-    run.quiet = Quiet::of(world);
-    run.meters.clear();
-    run.until(world.end + 1);
+    Run::new(world, watcher)
+        .without_quiet_syncs(world)
+        .until_end(world);
 }
 
 /// For each autoscaler, those that select one of its workloads, including itself.
@@ -197,6 +199,27 @@ impl<'w, 'r, W: Watcher> Run<'w, 'r, W> {
             now: 0,
             quiet: None,
         }
+    }
+
+    fn without_quiet_syncs(mut self, world: &'w World) -> Self {
+        self.quiet = Quiet::of(world);
+        self.meters.clear();
+        self
+    }
+
+    /// Runs the seconds before that of an edit. Other settings can read each recommendation of the longest window, so none of those is skipped.
+    fn until_edit(&mut self, at: Second) {
+        self.quiet
+            .iter_mut()
+            .for_each(|quiet| quiet.stop_at(at - WINDOW_MAX));
+        self.until(at);
+    }
+
+    fn until_end(&mut self, world: &World) {
+        self.quiet
+            .iter_mut()
+            .for_each(|quiet| quiet.stop_at(world.end + 1));
+        self.until(world.end + 1);
     }
 
     /// Runs the seconds before `stop`.

@@ -9,6 +9,7 @@ use flyball_workloads::load::{self, Load};
 use serde_json::{Map, Value};
 
 use crate::Second;
+use crate::figures::larger;
 use crate::number::{self, float, integer};
 use crate::world::instant;
 
@@ -32,6 +33,20 @@ impl Table {
     pub fn of(load: impl Fn(Second) -> Nano, from: Second, to: Second) -> Self {
         let value = |second| float(milli(load(second)).min(WHOLE_MAX));
         Self::of_values(from, (from..=to).map(value).collect())
+    }
+
+    /// The same for `values` that each hold for `step` seconds, from second 0 on. Before that, the first one holds.
+    pub fn of_steps(values: &[Nano], step: Second, from: Second) -> Self {
+        let mut seconds =
+            Vec::with_capacity(values.len() * number::index(step) + number::index(-from));
+        for (index, value) in values.iter().enumerate() {
+            let length = if index == 0 { step - from } else { step };
+            seconds.resize(
+                seconds.len() + number::index(length),
+                float(milli(*value).min(WHOLE_MAX)),
+            );
+        }
+        Self::of_values(from, seconds)
     }
 
     /// The largest value.
@@ -133,7 +148,7 @@ impl Table {
     fn of_values(from: Second, values: Vec<f64>) -> Self {
         Self {
             from,
-            most: values.iter().copied().fold(0.0, f64::max),
+            most: values.iter().fold(0.0, |most, value| larger(*value, most)),
             values,
         }
     }

@@ -63,6 +63,7 @@ impl Case {
                 .map(|text| (Place::BeforeChanges, Some(text)))
                 .into(),
             (None, Some(queue)) => self.notes_on_waits(queue, outcome),
+            (None, None) if !self.unchanged.has_autoscaler => Vec::new(),
             (None, None) => {
                 self.notes_on_overload(&outcome.choice.settings, outcome.alternative.as_ref())
             }

@@ -76,8 +76,7 @@ impl Judge<'_> {
             Some(why) => Vec::from_iter(
                 sizes.map(|_| sentence(&format!("its settings get no advice: {why}"))),
             ),
-            None if self.subject.has_autoscaler() => advice.notes.clone(),
-            None => Vec::new(),
+            None => advice.notes.clone(),
         };
         notes.extend(
             patch

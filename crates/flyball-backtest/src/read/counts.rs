@@ -22,17 +22,26 @@ pub(super) struct Counts {
 
 impl Reader<'_> {
     pub(super) async fn counts(&mut self) -> Result<Counts, QueryError> {
-        Ok(self.counts_with(&[]).await?.0)
+        if self.subject.has_autoscaler() {
+            return Ok(self.counts_with(&[]).await?.0);
+        }
+
+        // No replay has to follow the decisions for a fixed number of pods, and that number rarely changes.
+        let desired = match self.queries.of_workload("spec_replicas") {
+            Some(selector) => self.setting(&selector).await?,
+            None => self.grid.empty_column(),
+        };
+        Ok(Counts {
+            current: desired.clone(),
+            ready: desired.clone(),
+            desired,
+        })
     }
 
     /// Also returns `more` series of the HPA or the workload, from the same scrapes.
     async fn counts_with(&mut self, more: &[String]) -> Result<(Counts, Vec<Series>), QueryError> {
         let wanted = self.queries.wanted_series();
-        let current = if self.subject.has_autoscaler() {
-            Some(CURRENT.to_owned())
-        } else {
-            wanted.clone()
-        };
+        let current = Some(CURRENT.to_owned());
         let [ready, available] = ["status_replicas_ready", "status_replicas_available"]
             .map(|field| self.queries.workload_series(field));
         let available = available.filter(|_| !self.inventory.has(READY));

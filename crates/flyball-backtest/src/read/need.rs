@@ -65,11 +65,13 @@ impl Need {
         let first = (first.0 as i64).max(time.start + 1) - 1;
         let starts = first - first.rem_euclid(step)..time.end.min(last.0 as i64 + self.window());
 
+        // The steps are in order, so each search goes on where the last one ended.
+        let mut later = samples;
         let point = |start: i64| {
             let end = time.end.min(start + step) as f64;
             let from = (start + step - self.window()) as f64;
-            let later = &samples[samples.partition_point(|it| it.0 <= from)..];
-            let inside = &later[..later.partition_point(|it| it.0 <= end)];
+            later = &later[later.iter().take_while(|it| it.0 <= from).count()..];
+            let inside = &later[..later.iter().take_while(|it| it.0 <= end).count()];
 
             let mut values = inside.iter().map(|(_, value)| *value);
             let value = match self {

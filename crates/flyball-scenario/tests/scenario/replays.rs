@@ -101,6 +101,69 @@ fn skipping_quiet_syncs_changes_no_size() {
 }
 
 #[test]
+fn skipping_changes_no_size_with_memory_fixed_bounds_or_edits() {
+    let target = |name: &str| json!({"type": "Resource", "resource": {"name": name, "target": {"type": "Utilization", "averageUtilization": 70}}});
+    let memory = json!({"sum": [{"sine": {"low": "300Mi", "high": "800Mi", "period": "190m"}}, {"noise": {"amplitude": "40Mi", "every": "2m"}}]});
+    let with_memory = [
+        (
+            "deployment.spec.template.spec.containers[0].resources.requests.memory",
+            json!("1Gi"),
+        ),
+        ("hpa.spec.metrics", json!([target("cpu"), target("memory")])),
+        ("load.each", json!({"memory": memory})),
+    ];
+    let with_bounds = |world: &World, minimum, maximum| {
+        let mut hpa = (*world.autoscalers[0].hpa).clone();
+        (hpa.spec.min_replicas, hpa.spec.max_replicas) = (Some(minimum), maximum);
+        world.autoscalers[0].with(hpa)
+    };
+
+    for (minimum, maximum, more) in [
+        (10, 10, &[][..]),
+        (10, 30, &[]),
+        (10, 30, &with_memory),
+        (10, 10, &with_memory),
+    ] {
+        let mut skipping = world(
+            &[
+                &[
+                    ("duration", json!("12h")),
+                    ("load.cpu", waves("900m", "1m")),
+                ],
+                more,
+            ]
+            .concat(),
+        );
+        skipping.autoscalers[0] = with_bounds(&skipping, minimum, maximum);
+        let edits = [
+            Edit::spec(9000, with_bounds(&skipping, 2, 30)),
+            Edit::spec(20_000, with_bounds(&skipping, minimum, maximum)),
+            Edit::size(31_000, 14),
+        ];
+
+        // An option may depend on the time, so it turns the skipping off.
+        let mut whole = skipping.clone();
+        let mut hpa = (*whole.autoscalers[0].hpa).clone();
+        hpa.metadata
+            .annotations
+            .insert("autoscaling.flyball.dev/any".to_owned(), String::new());
+        whole.autoscalers[0] = whole.autoscalers[0].with(hpa);
+
+        for edits in [&edits[..], &[]] {
+            assert_eq!(
+                Replay::of(&skipping, 0, edits),
+                Replay::of(&whole, 0, edits),
+                "{minimum} {maximum} {more:?}"
+            );
+        }
+        assert!(
+            syncs_with_skipping(&skipping) * 10 < syncs_with_skipping(&whole) * 9,
+            "{minimum} {maximum} {more:?}"
+        );
+    }
+}
+
+#[test]
 fn a_steady_load_needs_two_syncs_unless_an_option_may_depend_on_the_time() {
     let mut world = world(&[("duration", json!("1h")), ("load.cpu", json!("3"))]);
     assert_eq!(syncs_with_skipping(&world), 2);

@@ -25,16 +25,19 @@ use crate::world::{Autoscaler, World, instant, second_of};
 
 /// What the quiet syncs of a run have shown so far.
 pub(super) struct Quiet<'w> {
-    /// The only load that changes.
+    /// The only load that changes, apart from the memory of each pod.
     load: &'w Table,
-    end: Second,
+    /// That memory if it changes, too, and its highest value that is known to be quiet at the minimum.
+    memory: Option<(&'w Table, f64)>,
+    /// The first second that is not skipped.
+    stop: Second,
     /// For each size, the lowest and the highest load that is known to be quiet. **Bound:**
     /// `maxReplicas` entries.
     bands: BTreeMap<i32, (f64, f64)>,
 }
 
 impl<'w> Quiet<'w> {
-    /// `None` if decisions depend on more than one load and the size: on the time, on the past, or
+    /// `None` if decisions depend on more than one load, the memory and the size: on the time, on the past, or
     /// on other workloads.
     pub(super) fn of(world: &'w World) -> Option<Self> {
         let ([workload], [autoscaler]) = (&world.workloads[..], &world.autoscalers[..]) else {
@@ -48,13 +51,39 @@ impl<'w> Quiet<'w> {
         if has_options || workload.carries.is_some() || !workload.scrape.gaps_ms.is_empty() {
             return None;
         }
-        let mut changing = workload.loads.tables().filter(|it| !it.is_constant());
-        let load = changing.next().or_else(|| workload.loads.tables().next())?;
-        changing.next().is_none().then(|| Self {
+        let loads = &workload.loads;
+        let changing: Vec<_> = loads.tables().filter(|it| !it.is_constant()).collect();
+        let own_memory = loads
+            .each
+            .get("memory")
+            .filter(|_| !loads.resources.contains_key("memory"));
+        let is_memory = |table: &Table| {
+            own_memory.is_some_and(|memory| std::ptr::eq(table, &raw const **memory))
+        };
+
+        let (load, memory) = match changing[..] {
+            [] => (loads.tables().next()?, None),
+            [only] => (only, None),
+            [load, memory] | [memory, load] if is_memory(memory) => (load, Some((memory, 0.0))),
+            _ => return None,
+        };
+        Some(Self {
             load,
-            end: world.end,
+            memory,
+            stop: world.end + 1,
             bands: BTreeMap::new(),
         })
+    }
+
+    /// Skips nothing from this second on.
+    pub(super) const fn stop_at(&mut self, second: Second) {
+        self.stop = second;
+    }
+
+    /// Forgets what was quiet with the earlier settings.
+    pub(super) fn forget(&mut self) {
+        self.bands.clear();
+        self.memory = self.memory.map(|(table, _)| (table, 0.0));
     }
 
     /// Learns from the sync at `now`. Returns the second of the last sync that is sure to be quiet
@@ -68,7 +97,12 @@ impl<'w> Quiet<'w> {
     ) -> Option<Second> {
         let size = fleet.scale().spec;
         let wanted = outcome.recommendation.as_ref()?.replicas;
-        let is_content = wanted == size || wanted < size && size == autoscaler.policy.min();
+        let is_at_minimum = size == autoscaler.policy.min();
+        let is_fixed = is_at_minimum && size == autoscaler.policy.replicas_max;
+
+        // Above the minimum, either of two loads can be the one that holds the pods.
+        let is_content =
+            wanted == size && self.memory.is_none() || wanted <= size && is_at_minimum || is_fixed;
         if !is_content || size == 0 || outcome.action != Action::None || outcome.error.is_some() {
             return None;
         }
@@ -79,22 +113,47 @@ impl<'w> Quiet<'w> {
         if fleet.alike_since() > at - window {
             return None;
         }
+
         // The sample was at most the highest load of its window, and at least the lowest.
-        let loads = self.load.between(at - window, at + 1).iter().copied();
-        let highest = loads.clone().reduce(f64::max)?;
-        let lowest = loads.reduce(f64::min)?;
+        let extremes = |table: &Table| {
+            let loads = table.between(at - window, at + 1).iter().copied();
+            loads.clone().reduce(f64::min).zip(loads.reduce(f64::max))
+        };
+        let (lowest, highest) = extremes(self.load)?;
         let band = self.bands.entry(size).or_insert((highest, lowest));
-        *band = (band.0.min(highest), band.1.max(lowest));
+        *band = (
+            band.0.min(if is_at_minimum { 0.0 } else { highest }),
+            band.1.max(lowest),
+        );
 
         let period = autoscaler.period;
-        let end = fleet.due().min(self.end + 1);
+        let end = fleet.due().min(self.stop);
         let from = scraped(now + period) - window;
-        let loads = self.load.between(from, end).iter();
-        let quiet = loads.take_while(|load| (band.0..=band.1).contains(*load));
-        let until = from + count(quiet.count());
-        let syncs = (1..).map(|number| now + number * period);
-        syncs
-            .take_while(|sync| *sync < end && scraped(*sync) < until)
+        let first_beyond = |table: &Table, (low, high): (f64, f64), end: Second| {
+            let loads = table.between(from, end).iter();
+            from + count(
+                loads
+                    .take_while(|load| (low..=high).contains(*load))
+                    .count(),
+            )
+        };
+
+        let mut until = if is_fixed {
+            end
+        } else {
+            first_beyond(self.load, *band, end)
+        };
+        if let Some((memory, most)) = self.memory.as_mut().filter(|_| !is_fixed) {
+            *most = most.max(extremes(memory)?.0);
+            until = first_beyond(memory, (0.0, *most), until);
+        }
+
+        // A sample can be older than its sync, so the last quiet one is at most a few periods after the load has left the band.
+        let is_quiet = |sync: &Second| *sync < end && scraped(*sync) < until;
+        let surely_quiet = (until.min(end) - now - 1) / period;
+        (surely_quiet.max(1)..)
+            .map(|number| now + number * period)
+            .take_while(is_quiet)
             .last()
     }
 }

@@ -5,7 +5,8 @@ use std::ops::Range;
 
 use flyball_core::outcome::Action;
 
-use super::{Intervention, Mute, Pods, Run, Sync, Watcher, run_without_quiet_syncs};
+use super::quiet::Quiet;
+use super::{Intervention, Mute, Pods, Run, Sync, Watcher};
 use crate::Second;
 use crate::carry::Carried;
 use crate::recording::Recording;
@@ -54,18 +55,16 @@ impl Replay {
     /// order of time.
     pub fn of(world: &World, autoscaler: usize, edits: &[Edit]) -> Self {
         let mut notes = Notes(Self::empty(world, autoscaler));
-        if edits.is_empty() {
-            run_without_quiet_syncs(world, &mut notes);
-            return notes.0;
-        }
-
-        let mut run = Run::new(world, &mut notes);
+        let mut run = Run::new(world, &mut notes).without_quiet_syncs(world);
         for Edit { at, change } in edits.iter().filter(|edit| edit.at <= world.end) {
             let at = (*at).max(0);
             let target = run.watcher.0.target;
-            run.until(at);
+            run.until_edit(at);
             match change {
-                Change::Spec(spec) => run.scalers[autoscaler].edit(spec),
+                Change::Spec(spec) => {
+                    run.scalers[autoscaler].edit(spec);
+                    run.quiet.iter_mut().for_each(Quiet::forget);
+                }
                 Change::Size(size) => {
                     run.share(target, at);
                     run.fleets[target].resize((*size).max(0), at);
@@ -73,7 +72,7 @@ impl Replay {
                 }
             }
         }
-        run.until(world.end + 1);
+        run.until_end(world);
         notes.0
     }
 

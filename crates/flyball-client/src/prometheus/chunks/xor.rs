@@ -15,11 +15,7 @@ pub(super) fn decode(chunk: &[u8], mut take: impl FnMut(i64, f64)) -> Option<()>
     if count == 0 {
         return Some(());
     }
-    let mut bits = Bits {
-        bytes,
-        buffer: 0,
-        length: 0,
-    };
+    let mut bits = Bits { bytes, position: 0 };
 
     let zigzag = bits.varint()?;
     let mut at = (zigzag >> 1).cast_signed() ^ -(zigzag & 1).cast_signed();
@@ -56,22 +52,29 @@ pub(super) fn decode(chunk: &[u8], mut take: impl FnMut(i64, f64)) -> Option<()>
 /// Reads bits, the highest of each byte first.
 struct Bits<'b> {
     bytes: &'b [u8],
-    /// Its lowest `length` bits are the next ones.
-    buffer: u128,
-    length: u32,
+    /// The number of bits that were read.
+    position: usize,
 }
 
 impl Bits<'_> {
+    /// The next 64 bits, with zeros after the end.
+    #[inline]
+    fn peek(&self) -> u64 {
+        let rest = self.bytes.get(self.position / 8..).unwrap_or_default();
+        let window = rest.first_chunk().copied().unwrap_or_else(|| {
+            let mut padded = [0; 16];
+            padded[..rest.len()].copy_from_slice(rest);
+            padded
+        });
+        (u128::from_be_bytes(window) << (self.position % 8) >> 64) as u64
+    }
+
     /// `count` is from 1 to 64.
+    #[inline]
     fn take(&mut self, count: u32) -> Option<u64> {
-        while self.length < count {
-            let (byte, rest) = self.bytes.split_first()?;
-            self.bytes = rest;
-            self.buffer = self.buffer << 8 | u128::from(*byte);
-            self.length += 8;
-        }
-        self.length -= count;
-        Some((self.buffer >> self.length) as u64 & u64::MAX >> (64 - count))
+        let bits = self.peek() >> (64 - count);
+        self.position += count as usize;
+        (self.position <= 8 * self.bytes.len()).then_some(bits)
     }
 
     fn varint(&mut self) -> Option<u64> {
@@ -87,12 +90,11 @@ impl Bits<'_> {
     }
 
     fn change_of_pause(&mut self) -> Option<i64> {
-        let mut ones = 0;
-        while ones < CHANGE_BITS.len() - 1 && self.take(1)? == 1 {
-            ones += 1;
-        }
+        // A zero ends the ones, unless there are four.
+        let ones = self.peek().leading_ones().min(4);
+        self.take((ones + 1).min(4))?;
 
-        Some(match CHANGE_BITS[ones] {
+        Some(match CHANGE_BITS[ones as usize] {
             0 => 0,
             64 => self.take(64)?.cast_signed(),
             // Unlike in a two's complement, the number with only the highest bit is positive.
