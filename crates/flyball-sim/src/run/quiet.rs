@@ -129,24 +129,21 @@ impl<'w> Quiet<'w> {
         let period = autoscaler.period;
         let end = fleet.due().min(self.stop);
         let from = scraped(now + period) - window;
-        let first_beyond = |table: &Table, (low, high): (f64, f64), end: Second| {
-            let loads = table.between(from, end).iter();
-            from + count(
-                loads
-                    .take_while(|load| (low..=high).contains(*load))
-                    .count(),
-            )
-        };
+        let is_in_band = |load: &&f64| (band.0..=band.1).contains(*load);
+        let loads = self.load.between(from, end).iter();
 
-        let mut until = if is_fixed {
-            end
-        } else {
-            first_beyond(self.load, *band, end)
+        let until = match &mut self.memory {
+            _ if is_fixed => end,
+            None => from + count(loads.take_while(is_in_band).count()),
+            Some((memory, most)) => {
+                *most = most.max(extremes(memory)?.0);
+                let both = loads.zip(memory.between(from, end));
+                from + count(
+                    both.take_while(|(load, bytes)| is_in_band(load) && **bytes <= *most)
+                        .count(),
+                )
+            }
         };
-        if let Some((memory, most)) = self.memory.as_mut().filter(|_| !is_fixed) {
-            *most = most.max(extremes(memory)?.0);
-            until = first_beyond(memory, (0.0, *most), until);
-        }
 
         // A sample can be older than its sync, so the last quiet one is at most a few periods after the load has left the band.
         let is_quiet = |sync: &Second| *sync < end && scraped(*sync) < until;
