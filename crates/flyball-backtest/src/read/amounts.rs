@@ -45,8 +45,9 @@ impl Reader<'_> {
                 for (end, value) in series.points {
                     let end = end as i64;
                     let hour = self.grid.within(&((end - 1) / HOUR * HOUR..end));
-                    for step in hour.start.max(serving.start)..hour.end.min(serving.end) {
-                        raise(&mut column[step], value);
+                    let steps = hour.start.max(serving.start)..hour.end.min(serving.end);
+                    for highest in column.get_mut(steps).unwrap_or_default() {
+                        raise(highest, value);
                     }
                 }
             }

@@ -78,7 +78,6 @@ impl Reader<'_> {
             let record = MemoryRecord {
                 hourly_peaks: hourly.into_iter().map(|(_, bytes)| bytes).collect(),
                 oldest: self.lows_of_oldest(name, &series).await?,
-                ..MemoryRecord::default()
             };
             containers.insert(name.to_owned(), record);
         }

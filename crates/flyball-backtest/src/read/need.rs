@@ -96,21 +96,21 @@ pub(super) fn rate(samples: &[Point], end: f64, window: f64) -> Option<f64> {
     let resets = samples.windows(2).filter(|pair| pair[1].1 < pair[0].1);
     let rise = last.1 - first.1 + resets.map(|pair| pair[0].1).sum::<f64>();
 
-    let sampled = last.0 - first.0;
-    let interval = sampled / (samples.len() - 1) as f64;
-    let to_edge = |seconds: f64| {
-        if seconds >= 1.1 * interval {
+    let seconds = last.0 - first.0;
+    let interval = seconds / (samples.len() - 1) as f64;
+    let to_edge = |gap: f64| {
+        if gap >= 1.1 * interval {
             interval / 2.0
         } else {
-            seconds
+            gap
         }
     };
 
     let mut before = to_edge(first.0 - (end - window));
     if rise > 0.0 {
-        before = before.min(sampled * first.1 / rise);
+        before = before.min(seconds * first.1 / rise);
     }
-    Some(rise * (sampled + before + to_edge(end - last.0)) / sampled / window)
+    Some(rise * (seconds + before + to_edge(end - last.0)) / seconds / window)
 }
 
 #[cfg(test)]

@@ -135,12 +135,12 @@ impl Reader<'_> {
             for (step, _) in rises(&counts).filter(|(_, failures)| *failures >= FAILURES_MIN) {
                 let trouble = Trouble::new(own, grid.time(step));
                 let ready = ready_from(pods.named(own.1), trouble.at as f64);
-                let serves = ready < (trouble.at - 2 * FIVE_MINUTES) as f64 && step + 1 < last;
+                let is_serving = ready < (trouble.at - 2 * FIVE_MINUTES) as f64 && step + 1 < last;
                 // After any restart, the probes of startup and readiness fail until the container is up again.
                 let has_failed = if restarts.contains(&trouble) {
                     kind == "Liveness" || ready > trouble.at as f64
                 } else {
-                    serves
+                    is_serving
                 };
                 failed.extend(has_failed.then_some(trouble));
             }
@@ -162,9 +162,10 @@ impl Reader<'_> {
         let mut ends = self
             .of_each_container(name, more, time.clone(), need)
             .await?;
-        ends.iter_mut()
-            .for_each(|it| it.points.retain(|it| it.1 > 0.0));
-        ends.retain(|it| !it.points.is_empty());
+        ends.retain_mut(|series| {
+            series.points.retain(|(_, value)| *value > 0.0);
+            !series.points.is_empty()
+        });
 
         if ends.is_empty() {
             // kube-state-metrics only has this series for containers that have ended. If no pod of the cluster has it, it may have been dropped.

@@ -75,7 +75,7 @@ impl Service {
                 let readiness = format!("{} {pod},uid={version}{letter}", self.readiness);
                 match self.readiness {
                     "kube_pod_status_ready_time" => {
-                        record.add(&readiness, &since(ready), |_| ready as f64)
+                        record.add(&readiness, &since(ready), |_| ready as f64);
                     }
                     "kube_pod_status_ready" => record.add(
                         &(readiness + ",condition=false"),
