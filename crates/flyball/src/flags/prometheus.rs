@@ -36,7 +36,7 @@ pub(crate) struct PrometheusArgs {
     #[arg(long, value_name = "REGION", value_parser = region, help_heading = "Prometheus")]
     prometheus_aws_region: Option<String>,
 
-    /// Use Prometheus even if its newest samples don't match the cluster's HPAs, as after a move to a new cluster
+    /// Use Prometheus even if its newest samples don't match the cluster's HPAs or pods, as after a move to a new cluster
     #[arg(long, help_heading = "Prometheus")]
     prometheus_of_other_cluster: bool,
 

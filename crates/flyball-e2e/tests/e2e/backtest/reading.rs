@@ -1,10 +1,13 @@
 //! How samples are read: as chunks or as JSON, with whichever series a store has, and without any series of an autoscaler.
 
+use std::fs;
 use std::io::{Read as _, Write as _};
 use std::net::TcpStream;
 use std::sync::mpsc;
+use std::time::UNIX_EPOCH;
 
-use serde_json::Value;
+use flyball_e2e::process::run;
+use serde_json::{Value, json};
 
 use super::row;
 use super::server::{Prometheus, Request, VictoriaMetrics, response};
@@ -53,10 +56,17 @@ impl Service {
     fn write(self, record: &mut Record, job: &str) {
         let name = self.name;
         let wanted = match self.kind {
-            "Deployment" => format!("kube_deployment_spec_replicas job={job},deployment={name}"),
-            _ => format!("kube_statefulset_replicas job={job},statefulset={name}"),
+            "Deployment" => Some(format!(
+                "kube_deployment_spec_replicas job={job},deployment={name}"
+            )),
+            "StatefulSet" => Some(format!(
+                "kube_statefulset_replicas job={job},statefulset={name}"
+            )),
+            _ => None,
         };
-        record.add(&wanted, &(FIRST..END), |_| 2.0);
+        if let Some(wanted) = wanted {
+            record.add(&wanted, &(FIRST..END), |_| 2.0);
+        }
 
         let deploys = self.deploys.iter().map(|ago| END - ago);
         let readies: Vec<_> = [FIRST - DAY].into_iter().chain(deploys).collect();
@@ -66,10 +76,8 @@ impl Service {
 
             for (index, letter) in ['b', 'c'].into_iter().enumerate() {
                 let pod = match self.kind {
-                    "Deployment" => {
-                        format!("job={job},pod={name}-7d9f8b6c5{}-x2x4{letter}", version + 4)
-                    }
-                    _ => format!("job={job},pod={name}-{index}"),
+                    "StatefulSet" => format!("job={job},pod={name}-{index}"),
+                    _ => format!("job={job},pod={name}-7d9f8b6c5{}-x2x4{letter}", version + 4),
                 };
 
                 let readiness = format!("{} {pod},uid={version}{letter}", self.readiness);
@@ -313,5 +321,73 @@ fn page_cache_alone_raises_no_request() {
         let is_raised =
             services.map(|it| summary(&report, it.name).contains("memory request 2Gi ->"));
         assert_eq!(is_raised, [false, true], "{report:#}");
+    }
+}
+
+#[test]
+fn the_pods_of_a_rollout_are_counted_and_no_series_of_an_hpa_is_missed() {
+    let rollout = Service {
+        name: "web-api",
+        kind: "Rollout",
+        ..WEB
+    };
+    let report = record(&[WEB, rollout], "").1.report(TODAY);
+
+    assert!(
+        summary(&report, "web-api").contains(SMALLER_CPU),
+        "{report:#}"
+    );
+    assert_eq!(row(&report, "web-api")["cost"]["before"]["pods"], 2.0);
+    assert!(
+        !report["missing"].to_string().contains("autoscaler"),
+        "{report:#}"
+    );
+}
+
+#[test]
+fn without_an_hpa_other_pods_show_another_cluster() {
+    let now = UNIX_EPOCH.elapsed().unwrap().as_secs() as i64;
+    let mut record = Record::default();
+    for series in [
+        "kube_deployment_spec_replicas deployment=web",
+        "kube_pod_status_phase pod=web-7d9f8b6c54-bbbbb,phase=Running",
+    ] {
+        record.add(series, &(now - HOUR..now), |_| 1.0);
+    }
+    let prometheus = record.serve(&[], "");
+
+    for (pod, expected) in [("web-7d9f8b6c54-bbbbb", 0), ("web-7d9f8b6c54-ccccc", 5)] {
+        let status = json!({"phase": "Running", "startTime": "2025-01-01T00:00:00Z"});
+        let api_server = prometheus.front(move |request| {
+            let items = match request.path.split('?').next().unwrap() {
+                "/apis/apps/v1/namespaces/shop/deployments" => {
+                    json!([workload("Deployment", "web", &[("app", 1.0, [64.0; 2])])])
+                }
+                "/api/v1/namespaces/shop/pods" => {
+                    json!([{"metadata": {"name": pod}, "status": status}])
+                }
+                path if path.contains("/namespaces/shop/") => json!([]),
+                _ => return request.pass_on("/nothing"),
+            };
+            response("200 OK", &json!({"items": items}).to_string())
+        });
+        let kubeconfig = json!({
+            "current-context": "test",
+            "contexts": [{"name": "test", "context": {"cluster": "test"}}],
+            "clusters": [{"name": "test", "cluster": {"server": api_server}}],
+        });
+        fs::write(prometheus.path("kubeconfig"), kubeconfig.to_string()).unwrap();
+
+        let words = format!(
+            "-n shop --since 1h --kubeconfig kubeconfig --prometheus http://{}",
+            prometheus.address
+        );
+        let (code, _, error) = run(&mut prometheus.command(&words));
+        assert_eq!(code, Some(expected), "{error}");
+        assert_eq!(
+            error.contains("shop/web has other pods"),
+            expected == 5,
+            "{error}"
+        );
     }
 }

@@ -103,7 +103,12 @@ pub(super) fn workload(kind: &str, name: &str, containers: &[(&str, f64, [f64; 2
         json!({"name": name, "image": "web", "resources": resources, "livenessProbe": probe})
     });
 
-    json!({"apiVersion": "apps/v1", "kind": kind, "metadata": {"name": name, "namespace": "shop"}, "spec": {
+    let version = if kind == "Rollout" {
+        "argoproj.io/v1alpha1"
+    } else {
+        "apps/v1"
+    };
+    json!({"apiVersion": version, "kind": kind, "metadata": {"name": name, "namespace": "shop"}, "spec": {
         "replicas": 2,
         "selector": {"matchLabels": labels},
         "template": {"metadata": {"labels": labels}, "spec": {"containers": Vec::from_iter(containers)}},

@@ -27,7 +27,7 @@ struct OtherCluster {
 crate::exit::exit_code!(Cluster: OtherCluster);
 
 impl PrometheusArgs {
-    /// Fails if Prometheus can't have the past of these autoscalers. `live` is the cluster that they were read from; manifests are not
+    /// Fails if Prometheus can't have the past of these workloads. `live` is the cluster that they were read from; manifests are not
     /// compared, because they may differ from what is deployed.
     pub(crate) async fn check_source(
         &self,
