@@ -34,6 +34,9 @@ pub(crate) const OTHER_MINIMUM: &str = "other-minimum";
 pub(crate) const SHORT_LOAD: &str = "short-load";
 pub(crate) const TWICE_THE_LOAD: &str = "twice-the-load";
 
+/// The rule that makes a cut wait because of an earlier one.
+pub const EARLIER_CUT: &str = "earlier-cut";
+
 /// The id of the rules that only say that a value is as low as it may be.
 pub(crate) const NOTHING_TO_SAVE: &str = "nothing-to-save";
 /// The id that takes the place of a rule's own if its input can't be read.
@@ -85,7 +88,7 @@ pub(crate) static RULES: &[Rule] = &[
     Rule::caution("cpu-use", "nothing to save", when::takes_reserve, reserve::check_use).with_id(NOTHING_TO_SAVE),
     Rule::harm("cpu-limit", "pods at their CPU limit", "the real load may be higher", when::saves_by_load, hidden_load::check_cpu_limit),
     Rule::harm("missing-peak", "gaps in the record", "the record lacks its busiest hours", when::saves, hidden_load::check_gaps).with_replay(),
-    Rule::caution("earlier-cut", "a cut in the last 90 days", when::advises_a_cut, earlier_cuts::check_waiting_time),
+    Rule::caution(EARLIER_CUT, "a cut in the last 90 days", when::advises_a_cut, earlier_cuts::check_waiting_time),
     Rule::caution("recent-change", "a change in the last week", when::advises_less_than_today, usage_record::check_recent_change),
 
     // Less memory.

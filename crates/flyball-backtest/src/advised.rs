@@ -2,6 +2,7 @@
 
 use flyball_advice::Fields;
 use flyball_advice::advice::sizes::{Action, Sizes};
+use flyball_advice::rules::EARLIER_CUT;
 use flyball_advice::text::not_checked_sentence;
 use serde_json::Value;
 
@@ -13,6 +14,8 @@ use crate::{Outcome, Report, Row};
 /// A service that should change.
 #[derive(Debug)]
 pub struct Advised<'a> {
+    /// Its position among the subjects.
+    pub subject: usize,
     /// `NAMESPACE/NAME`.
     pub title: String,
     /// The HPA or the ScaledObject; null if it has neither.
@@ -54,6 +57,12 @@ impl Subject {
     }
 }
 
+impl Row {
+    pub(crate) fn is_of(&self, subject: &Subject) -> bool {
+        subject.namespace() == self.namespace && subject.kind_and_name() == [&self.kind, &self.name]
+    }
+}
+
 impl Report {
     /// The services with advice, in the order of the table.
     pub fn advised<'a>(&'a self, subjects: &[Subject]) -> Vec<Advised<'a>> {
@@ -62,13 +71,12 @@ impl Report {
             .iter()
             .filter(|it| it.outcome() == Outcome::Change);
         let advised = changes.filter_map(|row| {
-            let subject = subjects.iter().find(|it| {
-                it.namespace() == row.namespace && it.kind_and_name() == [&row.kind, &row.name]
-            })?;
-            let [autoscaler, workload] = subject.objects();
+            let subject = subjects.iter().position(|it| row.is_of(it))?;
+            let [autoscaler, workload] = subjects[subject].objects();
             let sizes = row.new_sizes();
 
             Some(Advised {
+                subject,
                 title: row.title(),
                 autoscaler,
                 workload,
@@ -122,6 +130,15 @@ impl Report {
                 .flat_map(only_reported)
                 .map(|text| (row.title(), text))
         })
+    }
+
+    /// The names of the workloads whose next cut waits because of an earlier one.
+    pub fn waiting(&self) -> impl Iterator<Item = String> {
+        let waits = |row: &&Row| {
+            row.sizes()
+                .is_some_and(|sizes| sizes.held.iter().any(|held| held.rule == EARLIER_CUT))
+        };
+        self.rows().iter().filter(waits).map(Row::title)
     }
 
     /// The names of the workloads that are offered a first HPA.

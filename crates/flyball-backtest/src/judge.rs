@@ -18,10 +18,12 @@ use flyball_sim::world::World;
 
 use self::replay::Replayed;
 use crate::cost::Cost;
+use crate::cuts::floors;
 use crate::fixed_pods::FixedPods;
 use crate::metric::{Aim, Metric};
 use crate::model::{self, Model};
 use crate::past::Past;
+use crate::past_change::PastChange;
 use crate::queue::jobs::Jobs;
 use crate::queue::{Queue, QueueMetrics};
 use crate::read::query::CpuRate;
@@ -65,6 +67,14 @@ pub(crate) enum Effort<'e> {
 impl Judge<'_> {
     pub(crate) fn row(&self, effort: &Effort<'_>) -> Row {
         let past_change = self.past_change();
+        let record = &Record {
+            cuts: self.cuts(past_change.as_ref()),
+            ..self.record.clone()
+        };
+        Judge { record, ..*self }.row_after(past_change, effort)
+    }
+
+    fn row_after(&self, past_change: Option<PastChange>, effort: &Effort<'_>) -> Row {
         let replayed = match self.replay() {
             Ok(replayed) => replayed,
             Err(why) => {
@@ -184,6 +194,10 @@ impl Judge<'_> {
             is_whole_record: true,
             peak_percent: self.options.peak_percent,
             fixed: self.options.keep.clone(),
+            fixed_by_others: self.subject.unwritable.kept.clone(),
+            floors: floors(&self.subject.entries)
+                .chain(self.subject.unwritable.floors.clone())
+                .collect(),
             unknown: fixed
                 .map(|(at, _)| format!("spec.metrics[{at}]"))
                 .chain(hides_minimum.then(|| "spec.minReplicas".to_owned()))

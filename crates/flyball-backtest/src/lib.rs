@@ -24,6 +24,7 @@ mod cause;
 mod chart;
 pub mod cluster;
 pub mod cost;
+pub mod cuts;
 mod error;
 mod fit;
 mod fixed_pods;
@@ -47,6 +48,7 @@ mod row;
 mod run;
 pub mod subject;
 mod total;
+mod unwritable;
 
 pub use error::BacktestError;
 use read::missing::Missing;

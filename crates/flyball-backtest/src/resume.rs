@@ -110,6 +110,7 @@ fn key(subject: &Subject) -> u64 {
         &subject.availability,
         &subject.workload["progressDeadlineSeconds"],
         subject.shared_settings(),
+        format!("{:?}", (&subject.entries, &subject.unwritable)),
     );
     hash(&serde_json::json!([parts, proposal]).to_string())
 }

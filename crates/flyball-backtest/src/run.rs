@@ -243,9 +243,31 @@ impl Backtest {
         Ok(())
     }
 
-    /// Ends the run.
-    pub fn report(self) -> Report {
+    /// Lets the next [`Self::replay`] search again for the subject at this position, without a field that has no place in its repository.
+    /// If the key of that field sizes other workloads too, `shared` is the highest amount that one of them needs.
+    pub fn do_without(
+        &mut self,
+        subject: usize,
+        path: &str,
+        container: Option<&str>,
+        shared: Option<&Value>,
+    ) {
+        let (subject, row) = &mut self.subjects[subject];
+        if Arc::make_mut(subject)
+            .unwritable
+            .add(path, container, shared)
+        {
+            *row = None;
+        }
+    }
+
+    /// Ends the run, so that the next one reads the present.
+    pub fn finish(self) {
         self.finished.close();
+    }
+
+    /// The results so far.
+    pub fn report(&self) -> Report {
         let options = &self.source.options;
         let peak = options.load_factor.map(|factor| {
             let rows = self.subjects.iter();
@@ -263,8 +285,8 @@ impl Backtest {
         }
 
         let published =
-            |(subject, row): (Arc<Subject>, Option<Row>)| Some(row?.published(&subject));
-        let mut rows: Vec<Row> = self.subjects.into_iter().filter_map(published).collect();
+            |(subject, row): &(Arc<Subject>, Option<Row>)| Some(row.clone()?.published(subject));
+        let mut rows: Vec<Row> = self.subjects.iter().filter_map(published).collect();
         rows.sort_by(Row::order);
         let grid = self.source.grid;
         Report {
@@ -272,7 +294,7 @@ impl Backtest {
             since: time::print(grid.start * 1000),
             until: time::print(grid.time(grid.count) * 1000),
             step_seconds: grid.step,
-            missing: self.missing,
+            missing: self.missing.clone(),
             total: Total::of(&rows, others.priced(&options.yardstick), peak),
             has_unit_prices: options.yardstick.unit_prices.is_some(),
             rows,

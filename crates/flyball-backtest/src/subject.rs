@@ -27,6 +27,9 @@ use flyball_workloads::object::text;
 use serde::Serialize;
 use serde_json::{Value, json};
 
+use crate::cuts::Entries;
+use crate::unwritable::Unwritable;
+
 /// The kinds that decide which requests a pod may have. The last marks a resource that can't be listed.
 const REQUEST_POLICIES: [&str; 4] = [
     "LimitRange",
@@ -66,6 +69,11 @@ pub struct Subject {
     pub(crate) ignored_options: Option<String>,
     /// The seconds that its pods among the objects took to start.
     pub(crate) startups: Vec<f64>,
+    /// What the file of its repository remembers about its values, as far as that is deployed.
+    #[serde(skip)]
+    pub(crate) entries: Entries,
+    #[serde(skip)]
+    pub(crate) unwritable: Unwritable,
     /// Why it can't be tested.
     pub(crate) obstacle: Option<String>,
     /// The same workload with the proposed manifests.
@@ -419,6 +427,8 @@ impl Subject {
             startups: Vec::new(),
             obstacle: stored.err().map(|why| format!("it can't be read: {why}")),
             proposal: None,
+            entries: Entries::new(),
+            unwritable: Unwritable::default(),
             template: Value::Null,
             neighbours: Arc::default(),
             quota_room: QuotaRoom::default(),

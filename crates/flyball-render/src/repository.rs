@@ -3,6 +3,7 @@
 //! ```text
 //! roots ──► Release ──► links ──► argo_cd, flux, helmfile ──► Release ...      what is deployed
 //! named, matching ──► key, overrides ──► search ──► proof, applied ──► place   where a change goes
+//! matching ──► origin, proposal                                                what a live service has here
 //! ```
 //!
 //! This file lists the releases, and renders each at most once for the same input. No file is written.
@@ -22,6 +23,7 @@ mod links;
 mod loose_files;
 pub mod matching;
 mod named;
+pub mod origin;
 mod outside;
 mod overrides;
 pub mod place;
@@ -194,6 +196,11 @@ impl Repository {
         }
         all
     }
+}
+
+/// The root of the repository around a folder, as the user would write it. `None` if there is no such folder.
+pub fn root_of(folder: &Path, options: &Options) -> Option<PathBuf> {
+    tree_of(folder, options).map(|tree| tree.path(&tree.root))
 }
 
 /// The real path of what the user has named. A kustomization or a `Chart.yaml` stands for its folder.

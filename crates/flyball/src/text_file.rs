@@ -77,7 +77,16 @@ pub(crate) fn change_all(files: &[ChangedFile], options: &Options) -> crate::Res
 
 /// The bytes that a file has, and its new text in the same form.
 fn as_saved(ChangedFile { path, old, new }: &ChangedFile) -> io::Result<NewBytes<'_>> {
-    let bytes = fs::read(path)?;
+    let bytes = match fs::read(path) {
+        Err(error) if error.kind() == io::ErrorKind::NotFound && old.is_empty() => {
+            return Ok(NewBytes {
+                path,
+                old: None,
+                new: new.clone().into(),
+            });
+        }
+        bytes => bytes?,
+    };
     if plain(bytes.clone()) != old.as_bytes() {
         return Err(write::changed_meanwhile());
     }
@@ -90,7 +99,7 @@ fn as_saved(ChangedFile { path, old, new }: &ChangedFile) -> io::Result<NewBytes
     }
     Ok(NewBytes {
         path,
-        old: bytes,
+        old: Some(bytes),
         new: saved,
     })
 }
@@ -141,6 +150,18 @@ mod tests {
 
         assert!(change_all(&files, &Options::default()).is_err());
         assert_eq!(fs::read(&files[0].path).unwrap(), b"a");
+    }
+
+    #[test]
+    fn a_new_file_is_only_created_if_all_others_are_written() {
+        let folder = tempfile::tempdir().unwrap();
+        let files = ["new", "no folder/new"].map(|it| file(&folder.path().join(it), "", "b"));
+
+        assert!(change_all(&files, &Options::default()).is_err());
+        assert!(!files[0].path.exists());
+
+        change_all(&files[..1], &Options::default()).unwrap();
+        assert_eq!(fs::read(&files[0].path).unwrap(), b"b");
     }
 
     #[test]

@@ -3,6 +3,7 @@
 use flyball_sim::figures::yardstick::Yardstick;
 
 use crate::Start;
+use crate::sized_value::SizedValue;
 
 /// The seeds with which `flyball tune` and the web UI search, unless the user gives a number.
 pub const SEEDS: u64 = 5;
@@ -31,6 +32,8 @@ pub struct Goal {
     pub fixed: Vec<String>,
     /// Further such paths, each with its reason as a clause.
     pub fixed_by_others: Vec<(String, String)>,
+    /// The amounts below which advice takes no value.
+    pub floors: Vec<Floor>,
     /// Fields of which the load can't show what other values would do, as paths in an HPA. They stay as they are, and no alternative
     /// changes them.
     pub unknown: Vec<String>,
@@ -40,6 +43,17 @@ pub struct Goal {
     pub start: Start,
     /// What a change may do.
     pub allowed: Allowances,
+}
+
+/// The least amount of a value.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Floor {
+    /// Which value.
+    pub value: SizedValue,
+    /// In pods, thousandths of a core, or bytes.
+    pub amount: i64,
+    /// Its reason, as a clause.
+    pub why: String,
 }
 
 /// The limits of the flags `--allow-overload`, `--allow-cost` and `--allow-rule`.
@@ -65,6 +79,7 @@ impl Default for Goal {
             seeds: 1,
             fixed: Vec::new(),
             fixed_by_others: Vec::new(),
+            floors: Vec::new(),
             unknown: Vec::new(),
             is_whole_record: false,
             start: Start::default(),

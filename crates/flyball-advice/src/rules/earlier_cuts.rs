@@ -18,7 +18,7 @@ pub(super) fn check_waiting_time(change: Change<'_>) -> Check {
         match &cut.state {
             CutState::DidHarm(harm) => fail_if(is_repeated, || format!("the last cut of {name} has caused {harm}")),
             CutState::Ended => fail_if(cut.is_recent() && is_repeated, || {
-                format!("a cut of {name} was taken back, and the next one waits for {days_left} more days")
+                format!("a cut of {name} was taken back or changed by hand, and the next one waits for {days_left} more days")
             }),
             CutState::Stands => fail_if(cut.is_recent() && cut.value.is_of_cpu() && when::advises_less_cpu_than_today(change), || {
                 format!("{name} was cut before, and a second cut of CPU waits for {days_left} more days")

@@ -38,6 +38,11 @@ pub(super) fn check_kept(change: Change<'_>) -> Check {
         }
     }
 
+    let mut floors = case.goal.floors.iter();
+    let floor =
+        floors.find(|floor| new.value(&floor.value) < floor.amount.min(today.value(&floor.value)));
+    fail_for(floor.map(|floor| floor.why.clone()))?;
+
     match case.kept_path(&new.set) {
         None => Ok(()),
         Some(path) if change.origin == Origin::Step && of_others(path).is_none() => {

@@ -3,6 +3,7 @@
 mod access;
 mod backlog;
 mod cuts;
+mod fixed;
 mod live;
 mod pods;
 mod reading;
@@ -15,6 +16,7 @@ mod services;
 mod sizes;
 mod timeline;
 mod verdict;
+mod weekly;
 mod written;
 
 use std::fs;

@@ -176,8 +176,11 @@ impl Repository {
         let Some(rendered) = self.rendered_or_live(release, workload)? else {
             return Ok(());
         };
-        match [&rendered.value, workload].map(|it| it["spec"]["replicas"].as_i64()) {
-            [Some(written), Some(live)] if written < live => differs(format!(
+        match (
+            applied_replicas(release, &rendered.value, workload),
+            workload["spec"]["replicas"].as_i64(),
+        ) {
+            (Some(written), Some(live)) if written < live => differs(format!(
                 "spec.replicas is {written} in {}, and {live} in the cluster",
                 place(&rendered)
             )),
@@ -618,6 +621,15 @@ impl Owner {
     fn is_like(&self, kind: &str, name: &str, spec: &Value) -> bool {
         (self.kind, self.name.as_str()) == (kind, name) && origin(&self.spec) == origin(spec)
     }
+}
+
+/// The replicas that a deploy of this release would give a `live` workload; `None` if it leaves them as they are.
+pub(super) fn applied_replicas(release: &Release, rendered: &Value, live: &Value) -> Option<i64> {
+    let steps = ["spec", "replicas"].map(str::to_owned);
+    let gap = release.owner().and_then(|owner| gap(owner, live, &steps));
+    at(rendered, &steps)
+        .as_i64()
+        .filter(|_| gap.is_none_or(|gap| gap.comes_with_others))
 }
 
 fn is_workload(object: &Value) -> bool {

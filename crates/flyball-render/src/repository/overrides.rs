@@ -16,6 +16,7 @@ use super::fields::{Field, Steps, at, entry, is_index, is_same, leaves, path, pl
 use super::key::Key;
 use super::links::{Link, Owner};
 use super::release::{Release, Source};
+use super::search::Wish;
 use crate::application::SINGLE_SOURCES;
 use crate::chart::is_defaults;
 use crate::gitops::{APPLICATION, HELM_RELEASE};
@@ -143,17 +144,13 @@ impl Repository {
     }
 
     /// For a release with a chart: ways to set a field in its values, each with the key that it sets. `key` is the one that decides today.
-    pub(super) fn overrides(
-        &self,
-        release: &Arc<Release>,
-        field: &Field,
-        key: Option<&Key>,
-    ) -> Vec<(Edit, String)> {
+    pub(super) fn overrides(&self, wish: &Wish, key: Option<&Key>) -> Vec<(Edit, String)> {
+        let release = &wish.releases[0];
         let Some(installation) = release.installation() else {
             return Vec::new();
         };
         let mut keys = key.map_or_default(|it| it.in_values.clone());
-        for guess in self.guesses(release, installation, field) {
+        for guess in self.guesses(release, installation, wish) {
             if !keys.contains(&guess) {
                 keys.push(guess);
             }
@@ -162,7 +159,7 @@ impl Repository {
         keys.retain(|steps| !steps.iter().any(|it| is_index(it)));
 
         let with_key = |steps: &Steps| {
-            let edits = self.in_values(release, installation, steps, &field.new);
+            let edits = self.in_values(release, installation, steps, &wish.field.new);
             let key = path(steps);
             edits.into_iter().map(move |edit| (edit, key.clone()))
         };
@@ -283,7 +280,15 @@ impl Repository {
     }
 
     /// Keys that charts usually have for a field, below those that the chart or the release has.
-    fn guesses(&self, release: &Release, installation: &Installation, field: &Field) -> Vec<Steps> {
+    fn guesses(&self, release: &Release, installation: &Installation, wish: &Wish) -> Vec<Steps> {
+        let field = &wish.field;
+        let name = format!(
+            "{} {}",
+            field.object.name,
+            wish.container.as_deref().unwrap_or_default()
+        );
+        let name = name.to_lowercase().replace('-', "");
+
         let resources = field.steps.iter().position(|it| it == "resources");
         let behavior = field.steps.iter().position(|it| it == "behavior");
         let own = match resources {
@@ -301,9 +306,8 @@ impl Repository {
                 let Some(end) = steps.iter().rposition(is_parent) else {
                     continue;
                 };
-                // The keys of a component come first if the object has its name.
+                // The keys of a component come first if the object or the container has its name.
                 let parent = [&above[..], &steps[..=end]].concat();
-                let name = field.object.name.to_lowercase().replace('-', "");
                 let is_foreign = |it: &&String| !name.contains(&it.to_lowercase().replace('-', ""));
                 let foreign = parent.iter().filter(is_foreign).count();
 

@@ -11,7 +11,7 @@ use serde_json::Value;
 
 use super::Repository;
 use super::edits::Edit;
-use super::fields::{Field, Identity, at, is_same};
+use super::fields::{Field, Identity, amount, at, is_same, plain};
 use super::key::Key;
 use super::proof::{Check, Target};
 use super::refusal::ALIASES;
@@ -33,6 +33,8 @@ pub struct Wanted {
 pub struct Placed {
     /// For each service, the fields that the files did not have yet. The error says why it gets none, and where a person would have to look.
     pub services: Vec<Result<Vec<PlacedField>, String>>,
+    /// The fields because of which services get no change.
+    pub unplaced: Vec<Unplaced>,
     /// The files with all these fields.
     pub files: Vec<ChangedFile>,
     /// The releases that were rendered before and after.
@@ -58,12 +60,25 @@ pub struct PlacedField {
     pub key: String,
 }
 
+/// A field that has no place.
+#[derive(Debug)]
+pub struct Unplaced {
+    /// The position of its service.
+    pub service: usize,
+    /// Such as `spec.maxReplicas`.
+    pub path: String,
+    /// The name of the container that has it, if one does.
+    pub container: Option<String>,
+    /// If other fields come from the same key and all should fall, the highest of their new values.
+    pub shared: Option<Value>,
+}
+
 /// A file with changes.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ChangedFile {
     /// As the user would write it.
     pub path: PathBuf,
-    /// Its text when it was read.
+    /// Its text when it was read; empty for a new file.
     pub old: String,
     /// Its text with the changes.
     pub new: String,
@@ -84,6 +99,43 @@ impl Wishes {
     /// The positions of those whose service is not refused.
     fn open(&self) -> impl Iterator<Item = usize> {
         (0..self.all.len()).filter(|at| !self.refusals.contains_key(&self.all[*at].service))
+    }
+
+    /// The fields of the `failed` steps. One that may get a place once the others of its key want the same value is left out.
+    fn unplaced(&self, failed: &[Step]) -> Vec<Unplaced> {
+        let failed: Vec<_> = failed
+            .iter()
+            .flat_map(|step| step.wishes.iter().copied())
+            .collect();
+        let place = |at: usize| self.keys[at].as_ref().map(|key| key.token.place());
+        let number = |value: &Value| amount(&plain(value));
+
+        let of_wish = |at: &usize| {
+            let Wish {
+                service,
+                field,
+                container,
+                ..
+            } = &self.all[*at];
+            let group = failed
+                .iter()
+                .filter(|other| place(**other).is_some() && place(**other) == place(*at));
+            let wanted = group.map(|other| &self.all[*other].field.new);
+
+            let is_disputed = wanted.clone().any(|new| !is_same(new, &field.new));
+            let highest = wanted.max_by_key(|new| number(new));
+            let shared =
+                highest.filter(|highest| is_disputed && number(highest) < number(&field.old));
+            shared
+                .is_none_or(|highest| !is_same(highest, &field.new))
+                .then(|| Unplaced {
+                    service: *service,
+                    path: field.path(),
+                    container: container.clone(),
+                    shared: shared.cloned(),
+                })
+        };
+        failed.iter().filter_map(of_wish).collect()
     }
 
     fn refuse(&mut self, wish: usize, why: String) {
@@ -109,6 +161,7 @@ impl Repository {
 
         let failed = search.settle(self.steps_of_overrides(&wishes, &search.proven));
         let steps = search.proven;
+        let unplaced = wishes.unplaced(&failed);
         for Step {
             wishes: own,
             objections,
@@ -143,6 +196,7 @@ impl Repository {
         });
         Placed {
             services: self.outcomes(services.len(), &wishes, &steps),
+            unplaced,
             files: files.filter(|it| it.old != it.new).collect(),
             compared,
             unparsed: self.unparsed(),
@@ -237,7 +291,7 @@ impl Repository {
             } = &wishes.all[group[0]];
             let release = &releases[0];
             let edits: Vec<_> = if release.installation().is_some() {
-                let all = self.overrides(release, field, wishes.keys[group[0]].as_ref());
+                let all = self.overrides(&wishes.all[group[0]], wishes.keys[group[0]].as_ref());
                 all.into_iter()
                     .map(|(edit, key)| (edit, Some(key)))
                     .collect()

@@ -9,7 +9,7 @@ use serde_json::Value;
 
 use super::Repository;
 use super::fields::Identity;
-use super::matching::{differences, hpa_spec, resources, settings};
+use super::matching::{applied_replicas, differences, hpa_spec, resources, settings};
 use super::release::Release;
 
 /// The kinds besides the workload that such a rule reads.
@@ -39,10 +39,7 @@ impl Repository {
             let releases = self.releases_of_live(workload)?;
             let first = self.autoscaler_of(&releases[0], workload);
             proposal.extend(first.map(|object| as_applied(&object, workload)));
-
-            let replicas = self.rendered_like(&releases[0], workload)?["spec"]["replicas"].take();
-            differs = !proposal.is_empty()
-                || !replicas.is_null() && replicas != workload["spec"]["replicas"];
+            differs = !proposal.is_empty();
             Some(releases)
         } else {
             if self.candidates(autoscaler).is_empty() {
@@ -55,7 +52,14 @@ impl Repository {
         };
 
         if let Some(releases) = releases {
-            let rendered = self.rendered_like(&releases[0], workload)?;
+            let mut rendered = self.rendered_like(&releases[0], workload)?;
+            if autoscaler.is_null() {
+                let live = workload["spec"]["replicas"].as_i64();
+                let replicas = applied_replicas(&releases[0], &rendered, workload).or(live);
+                rendered["spec"]["replicas"] = replicas.into();
+                differs |= replicas != live;
+            }
+
             let policies = policies_for(workload, &self.objects(&releases[0]).unwrap_or_default());
             differs |= has_other_pods(&rendered, workload)
                 || policies
@@ -68,7 +72,7 @@ impl Repository {
     }
 
     /// What a release has in place of a live object.
-    fn rendered_like(&self, release: &Release, live: &Value) -> Result<Value, String> {
+    pub(super) fn rendered_like(&self, release: &Release, live: &Value) -> Result<Value, String> {
         let object = self.object(release, &Identity::of(live));
         let object = object.map_err(|why| format!("{}: {why}", self.title(release)))?;
         Ok(as_applied(&object, live))

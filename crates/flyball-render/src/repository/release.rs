@@ -161,9 +161,14 @@ impl Release {
         let (Some(own), Some(others)) = (self.owner(), other.owner()) else {
             return self.id == other.id;
         };
+
+        // A root Application that deploys itself is in one route twice, and what has bootstrapped it can have other fields.
         let is_one_route = self.top().id == other.top().id
-            && self.owners().zip(other.owners()).all(|(a, b)| a == b);
-        is_one_route || own == others && own.kind == APPLICATION && own.names_its_cluster()
+            && self
+                .owners()
+                .zip(other.owners())
+                .all(|(a, b)| (a.kind, &a.namespace, &a.name) == (b.kind, &b.namespace, &b.name));
+        own == others && (is_one_route || own.kind == APPLICATION && own.names_its_cluster())
     }
 }
 

@@ -1,11 +1,13 @@
 //! `flyball backtest`: finds the workloads and Prometheus, shows the progress, and prints the report. The work is in
 //! `flyball-backtest`.
 
+mod cuts_on_disk;
 mod files;
 mod flags;
 mod pull_request;
 mod repository;
 mod subjects;
+mod write;
 
 use flyball_backtest::output::terminal::report_on_screen;
 use flyball_backtest::subject::manifest_of;
@@ -15,6 +17,7 @@ use thiserror::Error;
 use tokio::runtime::Handle;
 
 pub(crate) use self::flags::Args;
+use self::write::Destination;
 use crate::exit::Context as _;
 use crate::{output, progress};
 
@@ -58,18 +61,13 @@ pub(crate) async fn run(mut args: Args) -> crate::Result<()> {
     let proposed = repository::of_proposal(&args, source).await?;
     let found = subjects::find(&args, source, proposed.as_ref()).await;
     let subjects::Found {
-        subjects,
+        mut subjects,
         other_pods,
     } = found.map_err(|error| args.names.with_path_reading(error))?;
     if subjects.is_empty() {
         return Ok(output::line(
             "The repository has the same settings as the cluster.",
         )?);
-    }
-
-    let mut destination = None;
-    if let Some(folder) = &args.write {
-        destination = Some((folder, repository::owners(source).await, subjects.clone()));
     }
 
     let with_way_out = |error| args.prometheus.with_way_out(error, &args.cluster.config);
@@ -92,6 +90,18 @@ pub(crate) async fn run(mut args: Args) -> crate::Result<()> {
 
     super::tune::check_kept(&args.keep, &subjects.iter().map(manifest_of))?;
 
+    let mut destination = None;
+    if let Some(folder) = &args.write {
+        let owners = repository::owners(source).await;
+        destination = Some(Destination::new(
+            &args,
+            folder,
+            owners,
+            &mut subjects,
+            options.until,
+        )?);
+    }
+
     let all = subjects.len();
     let context = || output::harmless(&address);
     let begun = Backtest::begin(subjects, client, live, options).await;
@@ -106,20 +116,26 @@ pub(crate) async fn run(mut args: Args) -> crate::Result<()> {
         ));
     }
 
-    let replayed = progress::watch("replayed", unread, |done| {
-        runtime.block_on(backtest.replay(&clock, args.search_time, done))
-    });
-    replayed.with_context(|| format!("{}; the same command goes on from here", context()))?;
+    let replay = |backtest: &mut Backtest| {
+        let replayed = progress::watch("replayed", backtest.unread(), |done| {
+            runtime.block_on(backtest.replay(&clock, args.search_time, done))
+        });
+        replayed.with_context(|| format!("{}; the same command goes on from here", context()))
+    };
+    replay(&mut backtest)?;
+    let plan = destination
+        .as_ref()
+        .map(|destination| destination.plan(&mut backtest, replay))
+        .transpose()?;
 
     if let Some(folder) = &args.scenarios {
         files::scenarios(&backtest, folder).await?;
     }
     let report = backtest.report();
+    backtest.finish();
     files::of_report(&args, &report)?;
-    // Only now, because a file that changes after it was read stops the write.
-    if let Some((folder, owners, subjects)) = destination {
-        let repository = repository::open(&args, folder, &owners, Some(&subjects))?;
-        repository::write(&args, &repository, &report, &subjects)?;
+    if let Some((destination, plan)) = destination.zip(plan) {
+        destination.write(&plan, &report)?;
     } else if files::prints_csv(&args) {
         output::text(&render::csv(&report))?;
     } else {

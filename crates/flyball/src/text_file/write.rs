@@ -17,18 +17,30 @@ pub(crate) fn write(path: &Path, bytes: &[u8]) -> io::Result<()> {
         // A pipe or a terminal, or a link to a file that is not there yet.
         Ok(_) => fs::write(path, bytes),
         Err(_) if path.is_symlink() => fs::write(path, bytes),
-        Err(_) => signal::uninterrupted(|| {
-            let written = File::create_new(path)?.write_all(bytes);
-            written.inspect_err(|_| drop(fs::remove_file(path)))
-        }),
+        Err(_) => signal::uninterrupted(|| create(path, bytes)),
     }
+}
+
+fn create(path: &Path, bytes: &[u8]) -> io::Result<()> {
+    let written = File::create_new(path)?.write_all(bytes);
+    written.inspect_err(|_| drop(fs::remove_file(path)))
 }
 
 /// The bytes that a file has, and those that it should have.
 pub(super) struct NewBytes<'n> {
     pub path: &'n Path,
-    pub old: Vec<u8>,
+    /// `None` for a new file.
+    pub old: Option<Vec<u8>>,
     pub new: Vec<u8>,
+}
+
+impl NewBytes<'_> {
+    fn undo(&self) -> io::Result<()> {
+        match &self.old {
+            Some(old) => change(self.path, old),
+            None => fs::remove_file(self.path),
+        }
+    }
 }
 
 pub(super) struct Failure<'f> {
@@ -51,22 +63,24 @@ pub(super) fn replace_all<'f>(files: &[NewBytes<'f>]) -> Result<(), Failure<'f>>
     };
 
     signal::uninterrupted(|| {
-        let prepared = files
-            .iter()
-            .map(|it| prepare(it.path, &it.new).map_err(|cause| failure(it, cause, true)));
+        let prepared = files.iter().map(|it| {
+            let prepared = it.old.as_ref().map(|_| prepare(it.path, &it.new));
+            prepared
+                .transpose()
+                .map_err(|cause| failure(it, cause, true))
+        });
         let prepared = prepared.collect::<Result<Vec<_>, _>>()?;
-        if let Some(file) = files
-            .iter()
-            .find(|it| !fs::read(it.path).is_ok_and(|now| now == it.old))
-        {
+        if let Some(file) = files.iter().find(|it| fs::read(it.path).ok() != it.old) {
             return Err(failure(file, changed_meanwhile(), true));
         }
 
         for (index, finish) in prepared.into_iter().enumerate() {
-            finish().map_err(|cause| {
+            let file = &files[index];
+            let finished = finish.map_or_else(|| create(file.path, &file.new), |finish| finish());
+            finished.map_err(|cause| {
                 let earlier = files[..index].iter();
-                let failed = earlier.filter(|it| change(it.path, &it.old).is_err());
-                failure(&files[index], cause, failed.count() == 0)
+                let failed = earlier.filter(|it| it.undo().is_err());
+                failure(file, cause, failed.count() == 0)
             })?;
         }
         Ok(())

@@ -398,9 +398,8 @@ fn an_unproven_proposal_has_the_sizes_too() {
 
     let ended = repository.run(prometheus.backtest(&words), "");
 
-    for key in ["autoscaling.maxReplicas", "resources.requests.cpu"] {
-        assert!(ended.out.contains(&format!("{key} in {file}")), "{ended:?}");
-    }
+    let proposal = format!("An unproven proposal: set resources.requests.cpu in {file}");
+    assert!(ended.out.contains(&proposal), "{ended:?}");
 }
 
 #[test]

@@ -3,8 +3,10 @@
 use std::collections::BTreeSet;
 
 use flyball_advice::advice::sizes::UNSEEN;
+use flyball_advice::case::record::cuts::WAITING_DAYS;
 use flyball_backtest::Report;
 use flyball_backtest::advised::Advised;
+use flyball_backtest::cuts::file::NAME as CUTS;
 use flyball_render::repository::place::{Placed, PlacedField};
 use flyball_scenario::output::text::amount;
 use serde_json::Value;
@@ -17,102 +19,179 @@ const NAMED_MAX: usize = 8;
 /// How a mention, the number of an issue or an address begins.
 const LINKS: [&str; 6] = ["#", "@", "www", ":/", "GH-", "gh-"];
 
-/// What has become of the advice for a service.
-pub(super) struct Outcome<'o> {
-    pub service: &'o Advised<'o>,
-    pub placed: &'o Result<Vec<PlacedField>, String>,
-    /// Whether it has no autoscaler, and the repository lacks it. Most clusters have such workloads, so that is no failure.
-    pub is_elsewhere: bool,
-    /// The branch or tag that its Application follows, unless that is a main branch.
-    pub revision: Option<String>,
+/// What has become of the advice of a report.
+pub(super) struct PullRequest<'p> {
+    pub report: &'p Report,
+    pub placed: &'p Placed,
+    pub written: Vec<Written<'p>>,
+    pub refused: Vec<Unwritten>,
+    /// Workloads without an autoscaler that the repository lacks. Most clusters have some, so they are no failure.
+    pub elsewhere: Vec<Unwritten>,
+    /// The names of the workloads with a value that a person has changed since the last run.
+    pub changed_by_hand: &'p [String],
+    /// The names of those with a cut that only the record has shown.
+    pub cut_in_record: &'p [String],
 }
 
-pub(super) fn markdown(
-    report: &Report,
-    outcomes: &[Outcome<'_>],
-    of_operators: &[Advised<'_>],
-    all: &Placed,
-) -> String {
-    let placed = outcomes
-        .iter()
-        .filter_map(|it| Some((it, it.placed.as_ref().ok()?)));
-    let (present, written): (Vec<_>, Vec<_>) = placed.partition(|(_, it)| it.is_empty());
-    let mut parts = vec!["## Autoscaling advice from Flyball".to_owned()];
+/// Advice that the files have afterwards.
+pub(super) struct Written<'w> {
+    pub service: &'w Advised<'w>,
+    /// Those that they did not have before.
+    pub fields: &'w [PlacedField],
+    /// The branch or tag that its Application follows, unless that is a main branch.
+    pub revision: Option<String>,
+    /// Better advice for which they have no place.
+    pub given_up: Option<Unwritten>,
+}
 
-    let unjudged: Vec<_> = report
-        .unjudged()
-        .map(|(title, why)| format!("{}: {}.", code(&title), escaped(why)))
-        .collect();
-    parts.extend(
-        match (outcomes.len() + of_operators.len(), unjudged.len()) {
-            (0, 0) => Some(
-                "No change is advised. Without --write, `flyball backtest` says why.".to_owned(),
-            ),
-            (0, count) if count < report.rows().len() => {
-                Some("No change is advised for the services that could be judged.".to_owned())
-            }
-            _ => None,
-        },
-    );
-    if !written.is_empty() {
-        let services: Vec<_> = written.iter().map(|(it, _)| it.service).collect();
-        parts.push(total(report, &services));
-        parts.extend(raises(&services));
-        parts.push(table(&written));
-        parts.extend(list(
-            "Check before you merge",
-            [checks(&written), unparsed(all)].concat(),
-        ));
+/// Advice that a person would have to write.
+#[derive(Clone)]
+pub(super) struct Unwritten {
+    title: String,
+    gain: String,
+    summary: String,
+    why: String,
+}
+
+impl Unwritten {
+    pub(super) fn new(service: &Advised<'_>, why: &str) -> Self {
+        Self {
+            title: service.title.clone(),
+            gain: service.gain.clone(),
+            summary: service.summary.to_owned(),
+            why: why.to_owned(),
+        }
     }
 
-    let (elsewhere, refused): (Vec<_>, Vec<_>) = outcomes.iter().partition(|it| it.is_elsewhere);
-    let refused = refused
-        .into_iter()
-        .filter_map(|it| Some(unwritten(it.service, it.placed.as_ref().err()?)));
-    parts.extend(list("Not written", refused.collect()));
+    pub(super) fn add_reason(&mut self, why: &str) {
+        if !self.why.contains(why) {
+            self.why.extend([". Also, ", why]);
+        }
+    }
 
-    let elsewhere = elsewhere
-        .into_iter()
-        .filter_map(|it| Some((it.service, it.placed.as_ref().err()?.clone())));
-    let of_operators = of_operators.iter().filter_map(|service| {
-        Some((
-            service,
-            format!(
-                "an operator makes it from {}, so change it there",
-                service.operator?
-            ),
-        ))
-    });
-    let elsewhere = elsewhere.chain(of_operators).map(|(service, why)| {
+    fn item(&self) -> String {
+        let [gain, why, summary] = [&self.gain, &self.why, &self.summary].map(|text| escaped(text));
         format!(
-            "{} The advice: {}.",
-            unwritten(service, &why),
-            escaped(service.summary)
+            "{} ({gain}): {why}. The advice: {summary}.",
+            code(&self.title)
         )
-    });
-    parts.extend(list("Not in this repository", elsewhere.collect()));
+    }
+}
 
-    let reported = report
-        .only_reported()
-        .map(|(title, text)| format!("{}: {}", code(&title), escaped(text)));
-    parts.extend(list("Too small, but not raised", reported.collect()));
-    parts.extend(list("Not judged", unjudged));
+impl PullRequest<'_> {
+    pub(super) fn markdown(&self) -> String {
+        let report = self.report;
+        let (present, written): (Vec<_>, Vec<_>) =
+            self.written.iter().partition(|it| it.fields.is_empty());
+        let mut parts = vec!["## Autoscaling advice from Flyball".to_owned()];
 
-    if !present.is_empty() {
-        let names: Vec<_> = present
-            .iter()
-            .map(|(it, _)| code(&it.service.title))
+        let unjudged: Vec<_> = report
+            .unjudged()
+            .map(|(title, why)| format!("{}: {}.", code(&title), escaped(why)))
             .collect();
-        parts.push(format!(
-            "The repository already has the advice for {}.",
-            names.join(", ")
+        parts.extend(
+            match (
+                self.written.len() + self.refused.len() + self.elsewhere.len(),
+                unjudged.len(),
+            ) {
+                (0, 0) => Some(
+                    "No change is advised. Without --write, `flyball backtest` says why."
+                        .to_owned(),
+                ),
+                (0, count) if count < report.rows().len() => {
+                    Some("No change is advised for the services that could be judged.".to_owned())
+                }
+                _ => None,
+            },
+        );
+        if !written.is_empty() {
+            let services: Vec<_> = written.iter().map(|it| it.service).collect();
+            parts.push(total(report, &services));
+            parts.extend(raises(&services));
+            parts.push(table(&written));
+            parts.extend(list(
+                "Check before you merge",
+                [checks(&written), unparsed(self.placed)].concat(),
+            ));
+        }
+
+        let reported = report
+            .only_reported()
+            .map(|(title, text)| format!("{}: {}", code(&title), escaped(text)));
+        parts.extend(list(
+            "Limited by the repository",
+            self.written.iter().filter_map(given_up).collect(),
         ));
+        parts.extend(list(
+            "Not written",
+            self.refused.iter().map(Unwritten::item).collect(),
+        ));
+        parts.extend(list(
+            "Not in this repository",
+            self.elsewhere.iter().map(Unwritten::item).collect(),
+        ));
+        parts.extend(list("Too small, but not raised", reported.collect()));
+        parts.extend(list("Not judged", unjudged));
+
+        if !present.is_empty() {
+            let names: Vec<_> = present.iter().map(|it| code(&it.service.title)).collect();
+            parts.push(format!(
+                "The repository already has the advice for {}.",
+                names.join(", ")
+            ));
+        }
+        parts.extend(self.remarks());
+        if !written.is_empty() {
+            parts.push(proof(&self.placed.compared));
+        }
+        parts.join("\n\n") + "\n"
     }
-    parts.extend(offers(report));
-    if !written.is_empty() {
-        parts.push(proof(&all.compared));
+
+    /// A line each on what the file of cuts gets and holds back, and on offers.
+    fn remarks(&self) -> impl Iterator<Item = String> {
+        let recorded = named(self.cut_in_record.iter().cloned()).map(|names| {
+            format!("The record shows an earlier cut of {names}. `{CUTS}` now remembers it.")
+        });
+        let by_hand = named(self.changed_by_hand.iter().cloned()).map(|names| {
+            format!(
+                "A person has changed a value of {names}. `{CUTS}` now says so, and Flyball won't undo that."
+            )
+        });
+        let waiting = named(self.report.waiting()).map(|names| {
+            format!(
+                "A further cut of {names} waits until {WAITING_DAYS} days after the last change. To get it with the \
+                 next run, delete the lines of that workload in `{CUTS}`."
+            )
+        });
+        let offers = named(self.report.offered()).map(|names| {
+            format!(
+                "A first HPA would save more for {names}. `--write` never adds one; `--patches DIR` writes them into \
+                 `DIR/offers`."
+            )
+        });
+        [recorded, by_hand, waiting, offers].into_iter().flatten()
     }
-    parts.join("\n\n") + "\n"
+}
+
+/// What it costs that some advice has no place.
+fn given_up(written: &Written<'_>) -> Option<String> {
+    let first = written.given_up.as_ref()?;
+    let [gain, first_gain, why, summary] = [
+        &written.service.gain,
+        &first.gain,
+        &first.why,
+        &first.summary,
+    ]
+    .map(|text| escaped(text));
+    Some(format!(
+        "{} gets {gain} instead of {first_gain}: {why}. The whole advice: {summary}.",
+        code(&first.title)
+    ))
+}
+
+/// The names of some workloads; `None` if there are none.
+fn named(titles: impl Iterator<Item = String>) -> Option<String> {
+    Some(first_names(titles.map(|title| code(&title)).collect())).filter(|names| !names.is_empty())
 }
 
 fn total(report: &Report, services: &[&Advised<'_>]) -> String {
@@ -147,30 +226,19 @@ fn raises(services: &[&Advised<'_>]) -> Option<String> {
     ))
 }
 
-fn offers(report: &Report) -> Option<String> {
-    let names: Vec<_> = report.offered().map(|title| code(&title)).collect();
-    (!names.is_empty()).then(|| format!("A first HPA would save more for {}. `--write` never adds one; `--patches DIR` writes them into `DIR/offers`.", first_names(names)))
-}
-
-fn unwritten(service: &Advised<'_>, why: &str) -> String {
-    format!(
-        "{} ({}): {}.",
-        code(&service.title),
-        escaped(&service.gain),
-        escaped(why)
-    )
-}
-
-fn table(written: &[(&Outcome<'_>, &Vec<PlacedField>)]) -> String {
+fn table(written: &[&Written<'_>]) -> String {
     let mut lines = vec![
         "| service | effect | pods restart | field | old | new | file | key |".to_owned(),
         "|---|---|---|---|---|---|---|---|".to_owned(),
     ];
-    for (outcome, placed) in written {
-        let restarts = placed.iter().any(|it| it.path.starts_with("spec.template"));
+    for Written {
+        service, fields, ..
+    } in written
+    {
+        let restarts = fields.iter().any(|it| it.path.starts_with("spec.template"));
         let mut first = Some([
-            code(&outcome.service.title),
-            escaped(&outcome.service.gain),
+            code(&service.title),
+            escaped(&service.gain),
             if restarts { "yes" } else { "no" }.to_owned(),
         ]);
 
@@ -181,12 +249,10 @@ fn table(written: &[(&Outcome<'_>, &Vec<PlacedField>)]) -> String {
             new,
             file,
             key,
-        } in *placed
+        } in *fields
         {
             let field = match (path.rsplit_once(".resources."), container) {
-                (Some((_, resource)), Some(name))
-                    if outcome.service.main_container != Some(name) =>
-                {
+                (Some((_, resource)), Some(name)) if service.main_container != Some(name) => {
                     format!("{} of {}", code(resource), code(name))
                 }
                 (Some((_, resource)), _) => code(resource),
@@ -200,14 +266,11 @@ fn table(written: &[(&Outcome<'_>, &Vec<PlacedField>)]) -> String {
     lines.join("\n")
 }
 
-fn checks(written: &[(&Outcome<'_>, &Vec<PlacedField>)]) -> Vec<String> {
+fn checks(written: &[&Written<'_>]) -> Vec<String> {
     let mut all = Vec::new();
-    for (
-        Outcome {
-            service, revision, ..
-        },
-        _,
-    ) in written
+    for Written {
+        service, revision, ..
+    } in written
     {
         let revision = revision.as_ref().map(|it| {
             format!(
@@ -221,7 +284,7 @@ fn checks(written: &[(&Outcome<'_>, &Vec<PlacedField>)]) -> Vec<String> {
 
     let is_resized = written
         .iter()
-        .any(|(it, _)| !it.service.workload_patch.is_null());
+        .any(|it| !it.service.workload_patch.is_null());
     all.extend(is_resized.then(|| escaped(UNSEEN)));
     all
 }

@@ -1,22 +1,18 @@
-//! `flyball backtest --write`, and `--with` for a GitOps repository. `flyball_render::repository` finds and proves the places.
+//! Opens the GitOps repository of `--write` or `--with`, and finds what that of `--with` proposes.
 
 use std::path::{Path, PathBuf};
 
-use flyball_backtest::Report;
 use flyball_backtest::subject::Subject;
 use flyball_cluster::client::Cluster;
 use flyball_cluster::deployers::deployers;
-use flyball_lint::fix::valid::new_problem;
 use flyball_render::repository::Repository;
-use flyball_render::repository::matching::Advice;
 use flyball_render::repository::proposal::POLICIES;
 use serde_json::Value;
 
-use super::pull_request::{Outcome, markdown};
 use super::{Args, Untested};
-use crate::exit::{Context as _, Unexpected, UsageError};
+use crate::exit::UsageError;
 use crate::flags::metadata;
-use crate::{manifest_files, output, text_file};
+use crate::{manifest_files, output};
 
 /// The Applications, Kustomizations and HelmReleases that the cluster has.
 pub(super) async fn owners(live: Option<&Cluster>) -> Vec<Value> {
@@ -133,68 +129,4 @@ pub(super) fn proposal(
         manifest_files::note(&output::harmless(&note));
     }
     Ok(proposal)
-}
-
-/// Prints the text for the pull request, and writes the advice. Fails if some advice is unwritten.
-pub(super) fn write(
-    args: &Args,
-    repository: &Repository,
-    report: &Report,
-    subjects: &[Subject],
-) -> crate::Result<()> {
-    let (of_operators, advised): (Vec<_>, Vec<_>) = report
-        .advised(subjects)
-        .into_iter()
-        .partition(|service| service.operator.is_some());
-    let objects: Vec<_> = subjects.iter().flat_map(Subject::objects).collect();
-    let wanted = advised.iter().map(|service| {
-        repository.wanted_for(&Advice {
-            autoscaler: &service.autoscaler,
-            workload: &service.workload,
-            fields: service.fields,
-            workload_patch: &service.workload_patch,
-            all_objects: &objects,
-        })
-    });
-    let wanted: Vec<_> = wanted.collect();
-    let placed = repository.place(&wanted, &new_problem);
-
-    let outcomes =
-        advised
-            .iter()
-            .zip(&wanted)
-            .zip(&placed.services)
-            .map(|((service, wanted), placed)| Outcome {
-                service,
-                placed,
-                is_elsewhere: placed.is_err()
-                    && service.autoscaler.is_null()
-                    && !repository.has(&service.workload),
-                revision: wanted
-                    .iter()
-                    .flatten()
-                    .find_map(|it| repository.other_revision(it)),
-            });
-    let outcomes: Vec<_> = outcomes.collect();
-
-    // A second run would only find that the files have the advice, so the text must be out before they change.
-    let options = args.render.options();
-    text_file::check_unchanged(&options)?;
-    output::important(&markdown(report, &outcomes, &of_operators, &placed)).with_context(|| {
-        "can't print the text for the pull request, so nothing was written".to_owned()
-    })?;
-    text_file::change_all(&placed.files, &options)?;
-
-    match outcomes
-        .iter()
-        .filter(|it| it.placed.is_err() && !it.is_elsewhere)
-        .count()
-    {
-        0 => Ok(()),
-        count => Err(Unexpected(format!(
-            "the advice for {count} of {} services was not written",
-            outcomes.len()
-        ))
-        .into()),
-    }
 }
