@@ -41,23 +41,27 @@ def prometheus(program: str, folder: Path) -> Iterator[str]:
 
 
 def aliases(args: argparse.Namespace, url: str, folder: Path) -> str:
-    """Writes each manifest under several names, and starts a proxy that asks Prometheus for the real name.
+    """Writes each manifest into several namespaces, and starts a proxy that asks Prometheus for the real one.
 
-    Prometheus keeps no results, so it has the same work for each name. Returns the URL of the proxy.
+    Prometheus keeps no results, so it has the same work for each. All names have the same length, so that they can be
+    replaced in a compressed request of remote read. Returns the URL of the proxy.
     """
     for file in (args.folder / "manifests").iterdir():
         for number in range(args.names):
-            text = file.read_text().replace('"web', f'"alias{number}-web')
+            text = file.read_text().replace('"shop"', f'"q{number:03}"')
             (folder / f"{number}-{file.name}").write_text(text)
 
     class Proxy(BaseHTTPRequestHandler):
         def do_GET(self) -> None:
-            body = self.rfile.read(int(self.headers.get("Content-Length", 0))).decode()
-            path, body = (re.sub(r"alias\d+-", "", text) for text in (self.path, body))
+            body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
+            path, body = (re.sub(rb"q\d{3}", b"shop", text) for text in (self.path.encode(), body))
             server = HTTPConnection(url.removeprefix("http://"))
-            server.request(self.command, path, body, {"Content-Type": self.headers.get("Content-Type", "")})
+            server.request(self.command, path.decode(), body, dict(self.headers))
             response = server.getresponse()
             self.send_response_only(response.status)
+            for name in ("Content-Type", "Content-Encoding"):
+                if value := response.getheader(name):
+                    self.send_header(name, value)
             self.end_headers()
             self.wfile.write(response.read())
             server.close()
@@ -72,7 +76,7 @@ def aliases(args: argparse.Namespace, url: str, folder: Path) -> str:
 
 def backtest(args: argparse.Namespace, url: str, manifests: Path, installation: str) -> tuple[list[Json], float, float]:
     """The rows of a run with about ten candidates each, its seconds, and its most memory in MiB."""
-    command = [args.flyball, "backtest", "-f", manifests, "--prometheus", url, "--search-time=0s"]
+    command = [args.flyball, "backtest", "-A", "-f", manifests, "--prometheus", url, "--search-time=0s"]
     command += [f"--since={args.hours}h", "--until=2026-03-02T00:00:00Z", f"--cluster-label=cluster={installation}"]
     start = time.monotonic()
     with subprocess.Popen([*command, "-ojson"], stdout=subprocess.PIPE) as process:
@@ -116,7 +120,7 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--traces", type=Path, help="a folder with CSV files of seconds and cores")
     parser.add_argument("--copies", type=int, default=20, help="without traces, the number of autoscalers")
-    parser.add_argument("--names", type=int, default=1, help="reads each of them under so many names")
+    parser.add_argument("--names", type=int, default=1, help="reads each in so many namespaces, up to 1,000")
     parser.add_argument("--hours", type=int, default=168)
     parser.add_argument("--folder", type=Path, help="keeps the history for the next run")
     parser.add_argument("--flyball", default=os.environ.get("FLYBALL_BINARY", "target/release/flyball"))

@@ -78,7 +78,7 @@ pub fn review(
     let has_backlog = FixedBacklog::of(&world, 0).is_some();
     let candidate = proposed_candidate(case, world, workload)?;
     let change = Change::of_user(case, &candidate);
-    let changes_backlog = has_backlog && changes_replicas(case, &candidate);
+    let changes_backlog = has_backlog && changes_replicas(change);
 
     let objections = change
         .findings()
@@ -106,14 +106,18 @@ pub fn review(
     })
 }
 
-/// Whether a proposal may have other replicas than today. Only a memory target follows the memory request.
-fn changes_replicas(case: &Case, candidate: &Candidate) -> bool {
+/// Whether a proposal may have other replicas than today. Only a memory target follows the memory request, and CPU that the pods
+/// never needed makes no job slower.
+fn changes_replicas(change: Change<'_>) -> bool {
+    let (case, candidate) = (change.case, change.new);
     let new = case.pod_size(candidate);
     let old = case.pod_size(&case.unchanged);
     let has_other_cpu = new.cores.total_cmp(&old.cores).is_ne();
+    let drops_idle_cpu =
+        || new.cores < old.cores && !candidate.has_cpu_target() && change.holds_at_minimum();
 
     *candidate.autoscaler.hpa != *case.hpa()
-        || has_other_cpu
+        || has_other_cpu && !drops_idle_cpu()
         || new != old && candidate.scales_on("memory")
 }
 

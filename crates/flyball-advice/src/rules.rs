@@ -94,6 +94,7 @@ pub(crate) static RULES: &[Rule] = &[
     // Less memory.
     Rule::harm("oom-kill", "OOM kills", "less memory after an OOM kill", when::lowers_any_memory, memory::check_oom_kills),
     Rule::caution("memory-record", "too little history", when::lowers_memory_request, memory::check_record).with_id("short-record"),
+    Rule::caution("stored-data", "persistent volumes", when::lowers_memory_request, memory::check_stored_data),
     Rule::caution("memory-grows", "growing memory", when::lowers_memory_request, memory::check_growth),
     Rule::harm("heap", "the heap of JVMs", "memory below the heap", when::may_outgrow_heap, memory::check_heap),
     Rule::caution("memory-margin", "nothing to save", when::lowers_memory_request, memory::check_margin).with_id(NOTHING_TO_SAVE),

@@ -93,7 +93,7 @@ impl Advice {
     /// Why today's settings should be kept, or far better ones are not advised, without the flag that would change that.
     pub fn held_back(&self) -> Option<String> {
         let nothing = || match self.tried {
-            0 => "No other setting can lower the cost or the overload.".to_owned(),
+            0 => "No other setting is worth a try.".to_owned(),
             1 => "Tried 1 other setting, which is no better.".to_owned(),
             tried => format!("Tried {tried} other settings. None is better."),
         };

@@ -182,7 +182,15 @@ fn slim(item: &Value) -> Value {
     let mut spec = item["spec"].clone();
     if let Some(pod) = spec.pointer_mut("/template/spec") {
         let probes = ["readinessProbe", "startupProbe", "livenessProbe"];
-        let of_sizes = ["image", "command", "args", "env", "envFrom", "ports"];
+        let of_sizes = [
+            "image",
+            "command",
+            "args",
+            "env",
+            "envFrom",
+            "ports",
+            "volumeMounts",
+        ];
         let fields = [
             &["name", "resources", "restartPolicy"][..],
             &probes,

@@ -52,7 +52,7 @@ impl Reserved {
     pub(crate) fn of_sum(pods: f64, sum: PodSize, yardstick: &Yardstick) -> Self {
         let monthly = yardstick
             .unit_prices
-            .and(yardstick.price_of(sum))
+            .and_then(|_| yardstick.price_of(sum))
             .map(|price| rounded(price * MONTH_HOURS));
         Self {
             pods: rounded(pods),

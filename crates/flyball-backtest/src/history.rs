@@ -235,7 +235,7 @@ impl HistoryReader {
         let samples = Samples { record, finished };
         let mut latest = samples.past(subject, &self.options, CpuRate::Latest);
         let mut failed_query = None;
-        if has_change(&latest.past) {
+        if has_change(&latest.past) || !subject.entries.is_empty() {
             latest.past.troubles = reader.troubles(&usage, &mut failed_query).await?;
         }
 

@@ -222,7 +222,7 @@ impl<'r> Reader<'r> {
             } else if self.subject.has_autoscaler() {
                 "check with `flyball explain` that the autoscaler gets this metric"
             } else {
-                "check that the workload had ready pods in this time"
+                "check that the workload had ready pods in this time, with the names that Kubernetes gives them"
             };
             let why = format!("Prometheus has no {series} for {}: {advice}", metric.name);
             return Err(Unread::Missing(why));

@@ -287,7 +287,7 @@ impl<'q> Today<'q> {
                 .map(|it| Setting { drawback, ..it })
         });
 
-        let saves = advice.new_sizes().is_some_and(|it| it.is_saving());
+        let saves = advice.new_sizes().is_some_and(Sizes::is_saving);
         let reasons = advice.sizes.iter().flat_map(Sizes::reasons);
         let levers = advice.levers.iter();
         Ok(Found {

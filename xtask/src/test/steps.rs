@@ -287,6 +287,7 @@ fn e2e(log: &Log, skipped: &[&str]) -> Result<()> {
 /// The backtest with a past that the upstream controller has made. Its live run is in `cargo xtask conform neighbours`.
 fn backtest(log: &Log, skipped: &[&str]) -> Result<()> {
     tools::kubectl()?;
+    tools::helm()?;
     tools::prometheus()?;
     tools::victoria_metrics()?;
     tools::botocore()?;

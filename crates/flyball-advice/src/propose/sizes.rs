@@ -149,6 +149,10 @@ fn smallest_accepted(
         is_wanted(change) && passes(change)
     };
     let is_unbarred = |amount: &i64| passes(amount, |change| change.bar().is_none());
+    #[expect(
+        clippy::redundant_closure_for_method_calls,
+        reason = "the method fits only one lifetime"
+    )]
     let is_accepted = |amount: &i64| passes(amount, |change| change.is_accepted());
 
     // A replay is dear, and usually agrees with the rules that need none.

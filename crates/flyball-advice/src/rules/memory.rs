@@ -142,6 +142,17 @@ pub(super) fn check_record(change: Change<'_>) -> Check {
         .try_for_each(|(_, old)| long_record(change.case, &old.name).map(drop))
 }
 
+/// A database or a broker needs memory that its working set lacks: for the page cache, for a snapshot, or to load its data at a start.
+pub(super) fn check_stored_data(change: Change<'_>) -> Check {
+    when::with_lower_memory_request(change).try_for_each(|(new, _)| {
+        let container = change.workload().container(&new.name);
+        fail_if(
+            container.is_some_and(|container| container.has_persistent_volume),
+            || "it has a persistent volume, and may need the memory to cache or to load its data",
+        )
+    })
+}
+
 pub(super) fn check_growth(change: Change<'_>) -> Check {
     when::with_lower_memory_request(change).try_for_each(|(_, old)| {
         let (record, daily_gain) = long_record(change.case, &old.name)?;

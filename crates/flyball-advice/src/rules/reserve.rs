@@ -110,9 +110,10 @@ impl Change<'_> {
         let Self { case, new, .. } = self;
         let holds = |container: &ContainerResources| {
             let needed = case.needed_cpu(new, &container.name);
-            needed.map_or(container != new.main(), |needed| {
-                needed <= float(container.cpu_request)
-            })
+            needed.map_or_else(
+                || container != new.main(),
+                |needed| needed <= float(container.cpu_request),
+            )
         };
 
         // A sidecar that keeps its request and its pods is no worse off than before.
@@ -122,7 +123,7 @@ impl Change<'_> {
             .iter()
             .skip(1)
             .filter(|sidecar| has_fewer_pods && sidecar.cpu_request > 0);
-        let main = Some(new.main()).filter(|_| new.has_cpu_target() || has_fewer_pods);
+        let main = (new.has_cpu_target() || has_fewer_pods).then(|| new.main());
 
         main.into_iter()
             .chain(sidecars)
@@ -145,11 +146,9 @@ pub(super) fn check_use(change: Change<'_>) -> Check {
     let is_main_affected = when::lowers_cpu_request(change) || when::lowers_minimum(change);
     let sidecars = when::with_less_cpu(change).filter(|container| *container != main);
 
-    for container in Some(main)
-        .filter(|_| is_main_affected && !new.has_cpu_target())
-        .into_iter()
-        .chain(sidecars)
-    {
+    let unscaled_main = (is_main_affected && !new.has_cpu_target()).then_some(main);
+
+    for container in unscaled_main.into_iter().chain(sidecars) {
         let name = &container.name;
         required(
             &case.record.container(name).cpu,

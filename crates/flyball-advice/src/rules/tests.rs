@@ -84,6 +84,8 @@ const DECIDING: &[Row] = &[
     ("guaranteed", |it| it.app()["resources"]["limits"] = json!({"cpu": "1", "memory": "2Gi"}), less_memory),
     ("read-by-program", |it| it.pass_to_program("requests.memory"), less_memory),
     ("read-by-program", |it| it.pass_to_program("requests.cpu"), less_cpu),
+    ("stored-data", |it| it.app()["volumeMounts"] = json!([{"name": "data", "mountPath": "/data"}]), less_memory),
+    ("stored-data", |it| { it.app()["volumeMounts"] = json!([{"name": "data", "mountPath": "/data"}]); it.workload["spec"]["template"]["spec"]["volumes"] = json!([{"name": "data", "persistentVolumeClaim": {"claimName": "data"}}]); }, less_memory),
     ("stateful-set", |it| { many_pods(it); it.workload["kind"] = "StatefulSet".into(); it.hpa["spec"]["scaleTargetRef"]["kind"] = "StatefulSet".into(); }, half_the_pods),
 
     ("first-autoscaler", |it| { fixed(it); it.imbalance = Some(1.6); }, offer),
@@ -226,7 +228,7 @@ const NAMED_AS_NOT_CHECKED: &[Row] = &[
 const WITHOUT_OPTIONAL_INPUT: &str = "kept at-maximum slower-scale-up other-minimum more-missing-pods no-gain small-gain flaps other-load \
     unknown-capacity fields peak one-pod short-load one-core other-metrics guess lowest-minimum guaranteed read-by-program stateful-set metric \
     more-pods smallest-request earlier-cut recent-change availability untried-pods twice-the-load idle-usage request-alone late-jobs \
-    overload cost request-above-limit";
+    overload cost request-above-limit stored-data";
 
 fn busy(service: &mut Service) {
     service.set_pods(3, 60);

@@ -174,12 +174,13 @@ fn both_properties_hold_for_services_with_several_traits() {
 }
 
 #[test]
-fn less_memory_is_also_accepted_for_a_worker_whose_backlog_cannot_be_replayed() {
+fn smaller_requests_are_also_accepted_for_a_worker_whose_backlog_cannot_be_replayed() {
     let worker = Service::idle().changed(|it| {
         let target = json!({"type": "AverageValue", "averageValue": "10"});
         it.hpa["metadata"]["annotations"] = json!({"flyball.dev/metric-kind": "backlog"});
         it.hpa["spec"]["metrics"] = json!([{"type": "External", "external": {"metric": {"name": "jobs"}, "target": target}}]);
-        it.load = json!({"external": {"jobs": wave("10", "60")}});
+        it.load = json!({"cpu": wave("100m", "300m"), "external": {"jobs": wave("10", "60")}});
+        it.days = 7;
         it.app()["resources"]["requests"]["memory"] = "4Gi".into();
     });
     let advice = worker.advice();
@@ -189,13 +190,16 @@ fn less_memory_is_also_accepted_for_a_worker_whose_backlog_cannot_be_replayed() 
         .resized(&worker.workload)
         .unwrap();
 
-    let review = worker.review(&worker.changed(|it| it.workload = resized.clone()));
+    let mut sized = worker.changed(|it| it.workload = resized.clone());
+    assert_ne!(sized.app()["resources"]["requests"]["cpu"], "1");
+    let review = worker.review(&sized);
     assert!(
         advice.backlog.is_some() && !review.changes_backlog && review.decisive_rule().is_none()
     );
-    assert!(
-        worker
-            .review(&worker.changed(|it| it.set_pods(3, 5)))
-            .changes_backlog
-    );
+
+    let with_other_bounds = worker.changed(|it| it.set_pods(3, 5));
+    let starved = worker.changed(|it| it.app()["resources"]["requests"]["cpu"] = "50m".into());
+    for proposal in [with_other_bounds, starved] {
+        assert!(worker.review(&proposal).changes_backlog);
+    }
 }

@@ -161,7 +161,7 @@ impl Service {
         self.add_sidecar(resources);
         let pods = self.hpa["spec"]["minReplicas"].as_f64().unwrap();
         *self.past("proxy") = ContainerRecord {
-            cpu: Input::Read(cpu_use(&[cores; 4032], 1.0, pods)),
+            cpu: Input::Read(cpu_use(&vec![cores; 4032], 1.0, pods)),
             memory: Input::Read(memory(|_| mib, RECORD_HOURS)),
             ..self.past("app").clone()
         };

@@ -46,7 +46,9 @@ const SHAPES: [Shape; 3] = [
 ];
 
 /// The replicas, the CPU and memory requests, the maximum if there is an HPA, and the mean cores of all pods and the MiB of each.
-const KINDS: [(i32, &str, &str, Option<i32>, f64, f64); 5] = [
+type Kind = (i32, &'static str, &'static str, Option<i32>, f64, f64);
+
+const KINDS: [Kind; 5] = [
     (3, "1", "2Gi", None, 0.15, 500.0),
     (8, "1", "1Gi", None, 0.8, 400.0),
     (2, "50m", "256Mi", None, 0.12, 300.0),
@@ -241,7 +243,7 @@ fn remember_cuts(old: &Service, new: &mut Service) {
             }),
             Some(cut) if to < from => (cut.days_ago, cut.state) = (0, CutState::Stands),
             Some(cut) if to > from && to >= cut.before => {
-                (cut.days_ago, cut.state) = (0, CutState::Ended)
+                (cut.days_ago, cut.state) = (0, CutState::Ended);
             }
             _ => {}
         }

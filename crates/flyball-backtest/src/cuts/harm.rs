@@ -5,6 +5,7 @@ use flyball_advice::sized_value::SizedValue;
 use super::sized_value;
 use crate::judge::Judge;
 use crate::past_change::PastChange;
+use crate::past_change::cuts::FAILED_PROBES_MIN;
 use crate::past_change::values::Resource;
 
 impl Judge<'_> {
@@ -27,35 +28,37 @@ impl Judge<'_> {
         (!harms.is_empty()).then(|| harms.join(", "))
     }
 
-    /// For a cut whose time before is not replayed. One of CPU that causes overload has worn out, and the rules see that themselves.
+    /// For a cut whose time before is not replayed, so that each trouble counts as new. A cut of CPU that causes overload has worn out,
+    /// and the rules see that themselves.
     fn harms_since(&self, value: &SizedValue, at: i64) -> Vec<String> {
-        let SizedValue::Container(name, _) = value else {
-            return Vec::new();
+        let is_own = |container: &str| match value {
+            SizedValue::Minimum => true,
+            SizedValue::Container(name, _) => name == container,
         };
+        let troubles = &self.past.troubles;
+
         if value.is_of_cpu() {
-            return Vec::new();
+            let probes = troubles.failed_probes.read().into_iter().flatten();
+            let count = probes
+                .filter(|probe| probe.at > at && is_own(&probe.container))
+                .count();
+            return Vec::from_iter(
+                (count >= FAILED_PROBES_MIN).then(|| format!("{count} failed probes")),
+            );
         }
 
-        let kills = self
-            .record
-            .containers
-            .get(name)
-            .and_then(|container| container.oom_kills.read());
-        let is_killed = kills.into_iter().flatten().any(|kill| kill.at > at);
-        let is_evicted = self
-            .past
-            .troubles
-            .evictions
-            .read()
-            .into_iter()
-            .flatten()
-            .any(|eviction| eviction.at > at);
+        let containers = self.record.containers.iter();
+        let kills = containers.filter_map(|(name, container)| {
+            let mut kills = container.oom_kills.read()?.iter();
+            (is_own(name) && kills.any(|kill| kill.at > at))
+                .then(|| format!("an OOM kill of {name}"))
+        });
+        let mut evictions = troubles.evictions.read().into_iter().flatten();
+        let is_evicted = evictions.any(|eviction| eviction.at > at);
 
-        let harms = [
-            is_killed.then(|| format!("an OOM kill of {name}")),
-            is_evicted.then(|| "an eviction".to_owned()),
-        ];
-        harms.into_iter().flatten().collect()
+        kills
+            .chain(is_evicted.then(|| "an eviction".to_owned()))
+            .collect()
     }
 }
 

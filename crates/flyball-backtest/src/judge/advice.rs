@@ -30,7 +30,7 @@ impl Judge<'_> {
             .map(|backlog| backlog.why.clone())
             .or_else(|| self.check_advisable(&replayed.model.metrics).err());
         Ok(self
-            .advise_with(replayed, obstacle, past_change, effort)?
+            .advise_with(replayed, obstacle.as_deref(), past_change, effort)?
             .with_backlog(backlog))
     }
 
@@ -38,7 +38,7 @@ impl Judge<'_> {
     fn advise_with(
         &self,
         replayed: &Replayed<'_>,
-        obstacle: Option<String>,
+        obstacle: Option<&str>,
         past_change: Option<&PastChange>,
         effort: &Effort<'_>,
     ) -> Result<Judgement, String> {
@@ -66,13 +66,13 @@ impl Judge<'_> {
             Some(sizes) => Some((&sizes.usage, sizes.pod)),
             None => (!advice.set.is_empty()).then(|| (&advice.advised, PodSize::of(&today.pod))),
         };
-        let (outcome, summary) = self.outcome_of(&advice, obstacle.as_deref(), past_change);
+        let (outcome, summary) = self.outcome_of(&advice, obstacle, past_change);
         let patch = self.patch_of_settings(&advice.set)?;
         let patches = sizes
             .map(|sizes| self.patches_of_sizes(&fields, sizes))
             .transpose()?;
 
-        let mut notes = match &obstacle {
+        let mut notes = match obstacle {
             Some(why) => Vec::from_iter(
                 sizes.map(|_| sentence(&format!("its settings get no advice: {why}"))),
             ),
@@ -151,10 +151,10 @@ impl Judge<'_> {
             ..*self
         };
         let judgement = judge
-            .advise_with(replayed, Some(misfit.to_owned()), None, &Effort::Quick)
+            .advise_with(replayed, Some(misfit), None, &Effort::Quick)
             .ok()?;
 
-        (judgement.outcome == Outcome::Change).then(|| Judgement {
+        (judgement.outcome == Outcome::Change).then_some(Judgement {
             today: None,
             changed: None,
             overloaded: false,

@@ -18,7 +18,7 @@ use crate::read::troubles::{Trouble, Troubles};
 /// A trouble is new if it happens more than so many times as often as before.
 const MORE_OFTEN: f64 = 2.0;
 /// A probe can fail once for any reason, so it must do that at so many times.
-const FAILED_PROBES_MIN: usize = 2;
+pub(crate) const FAILED_PROBES_MIN: usize = 2;
 
 /// Something that a change has made worse.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]

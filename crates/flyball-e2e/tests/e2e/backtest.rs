@@ -17,6 +17,7 @@ mod sizes;
 mod timeline;
 mod verdict;
 mod weekly;
+mod whole_cluster;
 mod written;
 
 use std::fs;

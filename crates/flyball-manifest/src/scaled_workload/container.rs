@@ -35,6 +35,8 @@ pub struct WorkloadContainer {
     pub exposes_cpu_request: bool,
     /// Whether a variable or a volume passes its memory request to a program.
     pub exposes_memory_request: bool,
+    /// Whether the template mounts a PersistentVolumeClaim into it.
+    pub has_persistent_volume: bool,
     /// What its image, its command and its variables show about a JVM.
     pub jvm: Jvm,
 }
@@ -105,6 +107,7 @@ impl WorkloadContainer {
                     .and_then(KillingProbe::of_container),
                 exposes_cpu_request: is_exposed("requests.cpu"),
                 exposes_memory_request: is_exposed("requests.memory"),
+                has_persistent_volume: specs.first().is_some_and(|spec| mounts_claim(spec, name)),
                 jvm: Jvm::of_container(&manifests, config_maps),
             }
         };
@@ -145,6 +148,18 @@ impl KillingProbe {
 /// The containers and the init containers of a pod's spec.
 pub(super) fn containers_of(spec: &Value) -> impl Iterator<Item = &Value> {
     items(&spec["containers"]).chain(items(&spec["initContainers"]))
+}
+
+/// Whether a container mounts a PersistentVolumeClaim. A volume that the spec lacks is one of a StatefulSet's `volumeClaimTemplates`.
+fn mounts_claim(spec: &Value, container: &str) -> bool {
+    let own = containers_of(spec).filter(|own| own["name"] == container);
+
+    own.flat_map(|own| items(&own["volumeMounts"]))
+        .any(|mount| {
+            items(&spec["volumes"])
+                .find(|volume| volume["name"] == mount["name"])
+                .is_none_or(|volume| volume["persistentVolumeClaim"].is_object())
+        })
 }
 
 /// Whether a variable or a volume passes a request of this container, such as `requests.cpu`, to a program.

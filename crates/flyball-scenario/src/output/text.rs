@@ -79,9 +79,13 @@ pub fn compare_requested(old: Requested, new: Requested) -> String {
     let [cores, old_cores, gib, old_gib] =
         [new.core_hours, old.core_hours, new.gib_hours, old.gib_hours].map(amount);
 
-    format!(
-        "The pods request {cores} core-hours instead of {old_cores}, and {gib} GiB-hours instead of {old_gib}."
-    )
+    match (cores == old_cores, gib == old_gib) {
+        (true, false) => format!("The pods request {gib} GiB-hours instead of {old_gib}."),
+        (false, true) => format!("The pods request {cores} core-hours instead of {old_cores}."),
+        _ => format!(
+            "The pods request {cores} core-hours instead of {old_cores}, and {gib} GiB-hours instead of {old_gib}."
+        ),
+    }
 }
 
 /// What a [`Rated`] report has in addition, for one autoscaler.

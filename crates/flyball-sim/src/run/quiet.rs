@@ -148,7 +148,7 @@ impl<'w> Quiet<'w> {
         // A sample can be older than its sync, so the last quiet one is at most a few periods after the load has left the band.
         let is_quiet = |sync: &Second| *sync < end && scraped(*sync) < until;
         let surely_quiet = (until.min(end) - now - 1) / period;
-        (surely_quiet.max(1)..)
+        (surely_quiet.max(1)..=(end - now) / period)
             .map(|number| now + number * period)
             .take_while(is_quiet)
             .last()

@@ -349,7 +349,8 @@ fn twice_the_load(case: &Case, choice: &Choice) -> Option<String> {
             duration_in_words(seconds)
         )),
         Some(_) => Some("It has no overload, even with twice the load.".to_owned()),
-        None => has_less_cpu
-            .then(|| "The pods hold twice their load without any further pod.".to_owned()),
+        None => has_less_cpu.then(|| {
+            "The pods hold twice their usual peak of CPU without any further pod.".to_owned()
+        }),
     }
 }

@@ -88,7 +88,7 @@ fn a_declared_sidecar_is_sized_in_its_own_list() {
             &json!({"requests": {"cpu": "300m", "memory": "256Mi"}}),
             0.002,
             40.0,
-        )
+        );
     });
     let pod = &mut service.workload["spec"]["template"]["spec"];
     let mut proxy = pod["containers"].as_array_mut().unwrap().pop().unwrap();

@@ -1,6 +1,7 @@
 //! Proposes the smallest CPU requests with which the minimum of pods holds twice the load alone. An idle workload so gets its size in one
 //! run.
 
+use flyball_manifest::scaled_workload::container::WorkloadContainer;
 use flyball_sim::number::{float, integer};
 
 use super::{Base, Choice, WORTH_A_CHANGE, memory, smallest_accepted};
@@ -24,7 +25,7 @@ pub(super) fn propose<'p>(case: &'p Case, base: &'p Base) -> impl Iterator<Item 
         // A sidecar's request counts towards the target, too, so the main container has to know it.
         let names: Vec<_> = case
             .declared_containers()
-            .map(|container| container.name())
+            .map(WorkloadContainer::name)
             .collect();
         for name in names.into_iter().rev() {
             new = with_smallest_request(case, reference, &new, name).unwrap_or(new);

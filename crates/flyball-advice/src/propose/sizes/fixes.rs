@@ -9,7 +9,7 @@ use super::{at_minimum, memory};
 use crate::candidate::Candidate;
 use crate::case::Case;
 use crate::case::record::cuts::{Cut, CutState};
-use crate::case::record::memory::memory_in_words;
+use crate::case::record::memory::{MemoryRecord, memory_in_words};
 use crate::load::{HELD_LOAD, Load, WORN_LOAD};
 use crate::rules::change::Change;
 use crate::rules::memory::RESERVE;
@@ -189,7 +189,7 @@ fn after_oom_kill(case: &Case, container: &ContainerResources) -> Option<Fix> {
         "The container {name} was OOM-killed at its limit of {}",
         memory_in_words(float(limit))
     );
-    if record.memory.read().is_some_and(|memory| memory.climbs()) {
+    if record.memory.read().is_some_and(MemoryRecord::climbs) {
         let finding = format!(
             "{killed}. Its memory climbs through its whole life, so a higher limit would only delay that: find the leak."
         );

@@ -73,7 +73,7 @@ fn even_a_slight_overload_with_twice_the_load_is_named() {
 
     let text = in_one_line(&text);
     assert!(
-        text.contains("With twice the load, it adds") && !text.contains("adds no overload"),
+        text.contains("With twice the load, the busiest pod is above its request for"),
         "{text}"
     );
 }
@@ -123,8 +123,8 @@ fn resize_writes_all_values_of_the_one_result() {
     let written = repository.read("web.yaml");
     for part in [
         r#""minReplicas": 6"#,
-        r#""maxReplicas": 200"#,
-        r#""cpu": "250m""#,
+        r#""maxReplicas": 100"#,
+        r#""cpu": "340m""#,
     ] {
         assert!(written.contains(part), "{part}\n{written}");
     }

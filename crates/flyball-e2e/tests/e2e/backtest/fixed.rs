@@ -164,9 +164,9 @@ fn each_declared_container_is_written_and_a_workload_from_elsewhere_is_only_list
     pod(&mut bare)["containers"][0] = json!({"name": "app", "image": "web"});
     database["metadata"]["ownerReferences"] = json!([{"apiVersion": "example.com/v1", "kind": "Database", "name": "main", "uid": "1", "controller": true}]);
 
-    let base = format!("{web}\n---\n{bare}\n---\n{database}\n");
+    let in_base = format!("{web}\n---\n{bare}\n---\n{database}\n");
     let repository = Repository::new(&[
-        ("base/all.yaml", &base),
+        ("base/all.yaml", &in_base),
         ("base/kustomization.yaml", "resources: [all.yaml]\n"),
         ("prod/kustomization.yaml", "resources: [../base]\n"),
         ("staging/kustomization.yaml", "resources: [../base]\n"),
@@ -181,7 +181,7 @@ fn each_declared_container_is_written_and_a_workload_from_elsewhere_is_only_list
 
     assert_eq!(
         (ended.code, repository.read("base/all.yaml")),
-        (0, base),
+        (0, in_base),
         "{ended:?}"
     );
     let rendered = repository.tool("kubectl", "kustomize prod").out;

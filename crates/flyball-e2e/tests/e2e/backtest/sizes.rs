@@ -181,7 +181,13 @@ fn printed(prometheus: &Prometheus, words: &str) -> (Option<i32>, String) {
 
 #[test]
 fn text_csv_json_and_patches_have_the_same_result_and_weigh_by_the_requests() {
-    let prometheus = record(&[IDLE, LARGE]);
+    let prometheus = record(&[
+        Service {
+            cores: 0.33,
+            ..IDLE
+        },
+        LARGE,
+    ]);
     let flags = format!("{TODAY} --price core=0.04,gib=0.005 --csv table.csv --patches patches");
     let report = prometheus.report(&flags);
     let (_, text) = printed(&prometheus, &flags);
@@ -258,8 +264,8 @@ fn a_start_must_fit_its_probe_with_only_the_request() {
     };
     let report = record(&[starting("slow", 0.8), starting("slower", 1.2)]).report(TODAY);
 
-    // 144 CPU seconds take 222 s with 650m, and the probe allows 235 s.
-    assert_eq!(row(&report, "slow")["sizes"]["request"]["to"], "650m");
+    // 144 CPU seconds take 232 s with 620m, and the probe allows 235 s.
+    assert_eq!(row(&report, "slow")["sizes"]["request"]["to"], "620m");
     assert_eq!(row(&report, "slower")["sizes"]["held"][0]["rule"], "start");
 }
 

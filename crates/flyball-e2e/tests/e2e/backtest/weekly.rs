@@ -206,6 +206,51 @@ fn a_cut_that_did_harm_is_taken_back_unless_a_person_has_changed_the_value() {
 }
 
 #[test]
+fn a_cut_from_before_the_record_is_taken_back_after_an_eviction_or_failed_probes() {
+    let cut = Pods {
+        requests: [0.4, 2048.0],
+        usage: [0.199, 1700.0],
+        ..IDLE
+    };
+    let pod = "pod=web-7d9f8b6c54-x2x4b";
+    let live = [deployment("web", "400m", "2Gi")];
+
+    for (series, line, expected) in [
+        (
+            format!("kube_pod_status_reason {pod},reason=Evicted"),
+            "memory,cut,4Gi,2Gi,2026-02-01",
+            "400m 4Gi",
+        ),
+        (
+            format!("prober_probe_total {pod},container=app,probe_type=Readiness,result=failed"),
+            "cpu,cut,1,400m,2026-02-01",
+            "1 2Gi",
+        ),
+    ] {
+        let mut record = Record::default();
+        add(&mut record, "web", std::slice::from_ref(&cut));
+        record.add(
+            &format!("kube_pod_status_ready_time {pod}"),
+            &cut.time,
+            |_| cut.time.start as f64,
+        );
+        record.add(&series, &cut.time, |at| {
+            (5 * ((at - cut.time.start) / (3 * DAY))) as f64
+        });
+        let repository = repository_with(&live[0]);
+        write_line(&repository, line);
+
+        let ended = backtest(&record.serve(&[], ""), &repository, &live, "--write prod");
+
+        assert_eq!(
+            requests(&repository, PROD).replace("1000m", "1"),
+            expected,
+            "{ended:?}"
+        );
+    }
+}
+
+#[test]
 fn what_was_taken_back_raised_or_changed_by_hand_is_not_cut_again_and_a_worn_cut_rises() {
     let mut record = Record::default();
     add(

@@ -272,7 +272,7 @@ impl<'d> Destination<'d> {
                     });
                 }
                 Err(why) if service.autoscaler.is_null() && !repository.has(&service.workload) => {
-                    elsewhere.push(Unwritten::new(service, why))
+                    elsewhere.push(Unwritten::new(service, why));
                 }
                 Err(why) => {
                     let mut unwritten = first.unwrap_or_else(|| Unwritten::new(service, why));
