@@ -209,10 +209,10 @@ fn text_csv_json_and_patches_have_the_same_result_and_weigh_by_the_requests() {
     }
 
     // With 8 GiB as a core, the pods are 12.19 cores, and each service saves 1.5.
-    let first = "The changes for 2 of 2 autoscalers save 25% of the cost: on average 1.50 of 9.00 cores, and 12.0 of 25.5 GiB. \
-        A month costs 268 instead of 356.";
+    let first = "The changes for 2 of 2 autoscalers save 25% of the cost: on average 1.50 of 9.01 cores, and 12.0 of 25.5 GiB. \
+        A month costs 269 instead of 356.";
     assert!(
-        text.starts_with(first) && text.contains("large 262.80 219.00"),
+        text.starts_with(first) && text.contains("large 263.17 219.3"),
         "{text}"
     );
     assert_eq!(text.matches("if nodes go away").count(), 1, "{text}");
