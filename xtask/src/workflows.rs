@@ -16,12 +16,17 @@ pub(crate) fn check(log: &Log) -> Result<()> {
     let mut lint = Command::new(programs.join("actionlint"));
     lint.arg("-shellcheck").arg(programs.join("shellcheck"));
     // By itself, actionlint finds the files only in a Git repository.
-    log.run(lint.args(files()?))
+    log.run(lint.args(files()?))?;
+
+    let script = project::root().join("deploy/weekly/flyball-pull-request.sh");
+    log.run(Command::new(programs.join("shellcheck")).arg(script))
 }
 
 fn files() -> Result<Vec<PathBuf>> {
     let entries = project::root().join(".github/workflows").read_dir()?;
-    entries.map(|entry| Ok(entry?.path())).collect()
+    let for_users = project::root().join("deploy/weekly/flyball.yaml");
+    let own = entries.map(|entry| Ok(entry?.path()));
+    own.chain([Ok(for_users)]).collect()
 }
 
 #[cfg(test)]

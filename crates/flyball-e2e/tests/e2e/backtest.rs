@@ -10,6 +10,7 @@ mod reading;
 mod repository;
 mod requests;
 mod same_change;
+mod scheduled;
 mod secrets;
 mod server;
 mod services;
