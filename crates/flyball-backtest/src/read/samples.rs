@@ -8,6 +8,7 @@ use std::ops::Range;
 use flyball_client::prometheus::{Prometheus, QueryError, Series};
 
 use super::need::{Need, Point};
+use super::query::CPU;
 use super::replicas::Replicas;
 
 /// **Bound:** the seconds of one query for every sample.
@@ -113,7 +114,13 @@ async fn query(
         let first = time.start + step;
         client.range(&query, first, time.end, step).await
     } else {
+        // The digits of a CPU counter hardly shrink, and to compress them doubles the work of the server.
+        let is_noisy = need == Need::Every && selector.starts_with(CPU);
+        let plain = is_noisy.then(|| client.clone().with_header("Accept-Encoding: identity"));
+        let plain = plain.and_then(Result::ok);
+
         let query = need.query(selector, seconds);
+        let client = plain.as_ref().unwrap_or(client);
         client.instant(&query, Some(time.end)).await
     }
 }

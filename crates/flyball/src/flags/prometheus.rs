@@ -40,7 +40,7 @@ pub(crate) struct PrometheusArgs {
     #[arg(long, help_heading = "Prometheus")]
     prometheus_of_other_cluster: bool,
 
-    /// Read samples as JSON, not with remote read. That needs fewer bytes on a slow link, but more of the server's CPU
+    /// Read samples as JSON, without trying remote read. That needs more of the server's CPU
     #[arg(long, help_heading = "Prometheus")]
     prometheus_json: bool,
 
