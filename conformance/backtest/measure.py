@@ -62,8 +62,11 @@ def aliases(args: argparse.Namespace, url: str, folder: Path) -> str:
             for name in ("Content-Type", "Content-Encoding"):
                 if value := response.getheader(name):
                     self.send_header(name, value)
+            # Flyball only takes chunks if it can tell their end from a lost connection.
+            answer = response.read()
+            self.send_header("Content-Length", str(len(answer)))
             self.end_headers()
-            self.wfile.write(response.read())
+            self.wfile.write(answer)
             server.close()
 
         def do_POST(self) -> None:
