@@ -98,6 +98,13 @@ impl Candidate {
         metrics.filter(move |metric| reads(metric, resource))
     }
 
+    /// The containers whose usage a metric of CPU or memory adds up.
+    pub(crate) fn measured_by(&self, metric: &Metric) -> impl Iterator<Item = &ContainerResources> {
+        let named = metric.container();
+        let all = self.containers.iter();
+        all.filter(move |container| named.is_none_or(|name| **name == *container.name))
+    }
+
     pub(crate) fn scales_on(&self, resource: &'static str) -> bool {
         self.metrics_of(resource).next().is_some()
     }

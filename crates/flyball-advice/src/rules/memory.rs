@@ -80,13 +80,8 @@ impl Case {
         let part = pods / (pods + 1.0);
 
         let lacks = candidate.metrics_of("memory").map(|metric| {
-            let is_measured = |container: &&ContainerResources| {
-                metric
-                    .container()
-                    .is_none_or(|name| **name == *container.name)
-            };
             let (mut used, mut requested) = (0.0, 0.0);
-            for container in candidate.containers.iter().filter(is_measured) {
+            for container in candidate.measured_by(metric) {
                 used += if container == candidate.main() {
                     RESERVE * peak
                 } else {

@@ -77,13 +77,8 @@ impl Case {
         let main = candidate.main();
 
         candidate.metrics_of("cpu").all(|metric| {
-            let is_measured = |container: &&ContainerResources| {
-                metric
-                    .container()
-                    .is_none_or(|name| **name == *container.name)
-            };
             let (mut used, mut requested) = (0.0, 0.0);
-            for container in candidate.containers.iter().filter(is_measured) {
+            for container in candidate.measured_by(metric) {
                 used += self.load_of_pod(candidate, &container.name).unwrap_or(0.0);
                 used += if container == main {
                     self.warm_up_milli(&main.name)
