@@ -66,7 +66,7 @@ impl From<Malformed> for ChunkError {
 }
 
 impl Prometheus {
-    /// The same client, which never asks for chunks. Compressed JSON has fewer bytes.
+    /// The same client, which never tries remote read.
     #[must_use]
     pub fn without_chunks(self) -> Self {
         self.lacks_chunks.store(true, Ordering::Relaxed);
